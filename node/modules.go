@@ -149,7 +149,7 @@ func assemble(opt Options) *Node {
 	addModule(n, upstreammod.New(n.policy, n.records, search, cases, platformData))
 	// This module recovers lost data from the parent site, and returns such data to child sites.
 	addModule(n, handbackmod.New(n.tree, n.backups, n.records, dispatch, assets, hosts, n.policy, intel))
-	remote := addModule(n, remotemgmtmod.New(n.tree, n.policy, n.settings, blocking, n.sensor, nodeStatusAPI{n}))
+	remote := addModule(n, remotemgmtmod.New(n.tree, n.policy, n.settings, blocking, n.sensor, dispatch, nodeStatusAPI{n}))
 	n.doctor = addModule(n,
 		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, blocking, n.sensor,
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))

@@ -39,6 +39,9 @@ import (
 // Host gives modules access to the shared facilities of their node. Modules embed it. A node opens (initializes) its
 // modules one after another, and the early modules set fields for the later ones.
 type Host struct {
+	// ConfigWithPolicies is set by the module of settings. Other modules call [Host.ConfigInForce].
+	ConfigWithPolicies func() *config.Config
+
 	Config  *config.Config                // the configuration at startup
 	Live    atomic.Pointer[config.Config] // the current configuration, including reloads
 	Log     *slog.Logger

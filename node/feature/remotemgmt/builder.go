@@ -8,11 +8,13 @@ import (
 	"net/netip"
 	"reflect"
 	"slices"
+	"strings"
 
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/settings"
 	"fengsui/node/site/policy"
+	"fengsui/node/soc/notify"
 )
 
 const minSampledPackets = 10 // fewer packets do not show that new home networks are wrong
@@ -24,10 +26,18 @@ type Blocker interface {
 	Override(blocking.Choice) error
 }
 
+// Notifier sends through the channels from above. [notify.Notifier] implements it.
+type Notifier interface {
+	CheckIssued([]notify.IssuedChannel) error
+	SetIssued([]notify.IssuedChannel)
+}
+
 // Builder applies the policies of settings on one node. All exported fields are required.
 type Builder struct {
 	Site     string
 	Access   func() (Access, error)
+	Scopes   func() ([]Scope, error)
+	Notifier Notifier
 	Settings *settings.Manager
 	Blocker  Blocker
 	// LastPackets returns the newest packets of all sources.
@@ -45,11 +55,13 @@ type Builder struct {
 // Build implements [policy.Builder].
 func (b *Builder) Build(docs []policy.Document) (func(context.Context) (int, error), map[policy.Key]string) {
 	access, err := b.Access()
-	if err != nil {
+	scopes, scopesErr := b.Scopes()
+	if err := errors.Join(err, scopesErr); err != nil {
 		return func(context.Context) (int, error) { return 0, err }, nil
 	}
 	refused := map[policy.Key]string{}
 	var accepted []settings.Issued
+	var channels []notify.IssuedChannel
 	for _, doc := range b.sortInForceFirst(docs) {
 		issued, err := Parse(doc.Body)
 		issued.Policy = doc.Key.String()
@@ -58,16 +70,28 @@ func (b *Builder) Build(docs []policy.Document) (func(context.Context) (int, err
 			continue
 		}
 		if err == nil {
-			err = b.check(doc, access, issued, accepted)
+			err = b.checkConsent(doc, access, scopes, issued.listScopes())
+		}
+		if err == nil {
+			err = b.check(doc, issued.Issued, accepted)
+		}
+		if err == nil && len(issued.Channels) > 0 {
+			err = b.Notifier.CheckIssued(slices.Concat(channels, issued.Channels))
 		}
 		if err != nil {
 			refused[doc.Key] = describe(err)
 			continue
 		}
-		accepted = append(accepted, issued)
+		accepted = append(accepted, issued.Issued)
+		for _, c := range issued.Channels {
+			c.Policy = issued.Policy
+			channels = append(channels, c)
+		}
 	}
 	slices.SortFunc(accepted, func(x, y settings.Issued) int { return cmp.Compare(x.Policy, y.Policy) })
 	return func(ctx context.Context) (int, error) {
+		// The channels are not stored, so after a restart they must not wait for the trial of other settings.
+		b.Notifier.SetIssued(channels)
 		err := b.install(ctx, accepted)
 		if failure, ok := errors.AsType[*settings.IssuedError](err); ok && ctx.Err() == nil {
 			err = errors.Join(err, b.takeBack(docs, failure))
@@ -97,14 +121,22 @@ func (b *Builder) sortInForceFirst(docs []policy.Document) []policy.Document {
 	return append(inForce, others...)
 }
 
-func (b *Builder) check(doc policy.Document, access Access, issued settings.Issued, others []settings.Issued) error {
-	failure := b.Settings.FindTakenBack(doc.Key.String(), doc.Version)
+func (b *Builder) checkConsent(doc policy.Document, access Access, allowed, needed []Scope) error {
+	missing := slices.DeleteFunc(needed, func(scope Scope) bool { return slices.Contains(allowed, scope) })
 	switch {
 	case doc.Issuer == b.Site:
 		return errors.New("a policy of settings is for the sites below its issuer")
+	case len(missing) > 0:
+		return fmt.Errorf("it has not consented to these settings; its operator can, with: fengsui uplink allow change --also %s",
+			strings.Join(slices.Concat(allowed, missing), ","))
 	case access != AccessChange:
 		return errors.New("it does not allow changes from above; its operator can, with: fengsui uplink allow change")
-	case failure != "":
+	}
+	return nil
+}
+
+func (b *Builder) check(doc policy.Document, issued settings.Issued, others []settings.Issued) error {
+	if failure := b.Settings.FindTakenBack(doc.Key.String(), doc.Version); failure != "" {
 		return errors.New(failure)
 	}
 	if err := b.Settings.CheckIssued(issued, others); err != nil {

@@ -3,19 +3,43 @@ package remotemgmt
 import (
 	"errors"
 	"fmt"
+	"iter"
+	"slices"
 	"strings"
 
 	"fengsui/capture/logs/transports"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/config"
+	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/settings"
+	"fengsui/node/soc/notify"
 )
 
 const policyBytesMax = 64 << 10
 
 // wordPattern matches a word, in which double quotes may enclose spaces. Chinese input methods type wide spaces.
 var wordPattern = lazyregexp.New(`(?:[^\s\p{Zs}"]|"[^"]*")+`)
+
+// Policy is the content of a policy of settings. The channels stand apart, because the rest is written to a plain file.
+type Policy struct {
+	settings.Issued
+	Channels []notify.IssuedChannel
+}
+
+// listScopes returns the scopes to which a site must have consented.
+func (p Policy) listScopes() (scopes []Scope) {
+	if len(p.Retention) > 0 {
+		scopes = append(scopes, ScopeRetention)
+	}
+	if len(p.Backup) > 0 {
+		scopes = append(scopes, ScopeBackups)
+	}
+	if len(p.Channels) > 0 {
+		scopes = append(scopes, ScopeChannels)
+	}
+	return scopes
+}
 
 // Parse reads a policy of settings. Each line is a comment or one of:
 //
@@ -24,29 +48,49 @@ var wordPattern = lazyregexp.New(`(?:[^\s\p{Zs}"]|"[^"]*")+`)
 //	home NETWORK…
 //	evidence on|off
 //	blocking machine|none|device NAME
-func Parse(body []byte) (out settings.Issued, err error) {
+//	retention KEY=DAYS…
+//	backup KEY=VALUE…
+//
+// A channel takes two lines; see [ExpandChannel].
+func Parse(body []byte) (out Policy, err error) {
 	if len(body) > policyBytesMax {
 		return out, fmt.Errorf("a policy of settings has at most %d KiB", policyBytesMax>>10)
 	}
-	for i, line := range strings.Split(strings.TrimPrefix(string(body), "\ufeff"), "\n") {
-		line = strings.TrimSpace(line)
+	lines := strings.Split(strings.TrimPrefix(string(body), "\ufeff")+"\n", "\n")
+	for i := 0; i < len(lines); i++ {
+		line := strings.TrimSpace(lines[i])
 		if line == "" || line[0] == '#' {
 			continue
 		}
-		if err := parseLine(&out, line); err != nil {
-			return settings.Issued{}, fmt.Errorf("line %d: %w", i+1, err)
+		number := i + 1
+		if isChannelLine(line) {
+			i++ // the last line is empty, so there is a next one
+			err = parseChannel(&out, line, lines[i])
+		} else {
+			err = parseLine(&out.Issued, privacy.HideChannelSecrets(line))
+		}
+		if err != nil {
+			return Policy{}, fmt.Errorf("line %d: %w", number, err)
 		}
 	}
 	return out, nil
 }
 
-func parseLine(into *settings.Issued, line string) (err error) {
+func splitWords(line string) ([]string, error) {
 	if strings.Count(line, `"`)%2 != 0 {
-		return errors.New("a double quote is not closed")
+		return nil, errors.New("a double quote is not closed")
 	}
 	words := wordPattern.FindAllString(line, -1)
 	for i := range words {
 		words[i] = strings.ReplaceAll(words[i], `"`, "")
+	}
+	return words, nil
+}
+
+func parseLine(into *settings.Issued, line string) error {
+	words, err := splitWords(line)
+	if err != nil {
+		return err
 	}
 	if len(words) < 2 {
 		return errUnknownSetting(line)
@@ -57,6 +101,12 @@ func parseLine(into *settings.Issued, line string) (err error) {
 		return parseInput(into, args)
 	case setting == "capture":
 		return parseSource(into, args)
+	case setting == "retention" && into.Retention == nil:
+		into.Retention, err = parseRetention(args)
+		return err
+	case setting == "backup" && into.Backup == nil:
+		into.Backup, err = parseBackup(args)
+		return err
 	case setting == "home" && into.HomeNetworks == nil:
 		into.HomeNetworks, err = settings.ParseNetworks(args)
 		if err == nil && into.HomeNetworks == nil {
@@ -108,8 +158,12 @@ func parseSource(into *settings.Issued, args []string) error {
 
 // parseValues reads the value of firstKey, followed by KEY=VALUE pairs.
 func parseValues(firstKey string, args []string) (config.Values, error) {
-	values := config.Values{firstKey: args[0]}
-	for _, arg := range args[1:] {
+	return parsePairs(append([]string{firstKey + "=" + args[0]}, args[1:]...))
+}
+
+func parsePairs(args []string) (config.Values, error) {
+	values := config.Values{}
+	for _, arg := range args {
 		key, value, ok := strings.Cut(arg, "=")
 		if !ok {
 			return nil, fmt.Errorf("%q is not KEY=VALUE", arg)
@@ -120,4 +174,8 @@ func parseValues(firstKey string, args []string) (config.Values, error) {
 		values[key] = value
 	}
 	return values, nil
+}
+
+func errUnknownKey(key string, known iter.Seq[string]) error {
+	return fmt.Errorf("%.40q is none of the keys %s", key, strings.Join(slices.Sorted(known), ", "))
 }

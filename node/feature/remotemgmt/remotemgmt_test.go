@@ -14,6 +14,8 @@ import (
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/settings"
 	"fengsui/node/site/policy"
+	"fengsui/node/soc/notify"
+	"fengsui/node/storage/docstore/docstoretest"
 )
 
 const allSettings = `# 区县统一设置
@@ -22,6 +24,10 @@ capture eth1 filter="not port 22"
 home 10.1.0.0/16,10.2.0.0/16
 evidence on
 blocking device border
+retention logs=400
+backup every=12h dir=/var/backups/fengsui
+channel duty wecom https://im.example
+channel-secret {"kind":"wecom","address":"https://im.example/send?key=1"}
 `
 
 func TestParse(t *testing.T) {
@@ -40,6 +46,13 @@ func TestParse(t *testing.T) {
 		"home 10.1":                           "is no address",
 		"home ,":                              "is no setting",
 		"evidence on\nevidence off":           "repeats one",
+		"retention logs=183":                  "184",
+		"retention alerts=200":                "at least the default",
+		"retention logs=1y":                   "not a whole number",
+		"retention quota=1":                   "none of the keys alerts, events, history, logs",
+		"backup dir=backups":                  "absolute",
+		"backup events=some":                  "backup.events",
+		"channel a wecom https://im.example":  "lacks its secret line",
 		"blocking device":                     "is no setting",
 		strings.Repeat("#", policyBytesMax+1): "at most 64 KiB",
 	} {
@@ -135,6 +148,8 @@ func openTestBuilder(t *testing.T, dataDir string) (*Builder, *fakeBlocker) {
 	builder := &Builder{
 		Site:        "440106",
 		Access:      func() (Access, error) { return AccessChange, nil },
+		Scopes:      func() ([]Scope, error) { return []Scope{ScopeRetention, ScopeBackups}, nil },
+		Notifier:    notify.New(notify.Config{Docs: docstoretest.New(t)}),
 		Settings:    manager,
 		Blocker:     blocker,
 		WaitRunning: func(context.Context) error { return nil },

@@ -48,6 +48,10 @@ type NodeReport struct {
 	Configuration []string          `json:"configuration,omitempty" doc:"the effective configuration, by line"`
 	Log           []string          `json:"log,omitempty" doc:"the latest warnings and errors since the start"`
 	Errors        []string          `json:"errors,omitempty" doc:"why a section is missing"`
+
+	Scopes         []Scope           `json:"also,omitempty" doc:"what else the sites above may change"`
+	IssuedKeys     map[string]string `json:"issued_keys,omitempty" doc:"the keys for retention and backups that they have set"`
+	IssuedChannels map[string]string `json:"issued_channels,omitempty" doc:"the way and the host of each of their channels"`
 }
 
 // hidingRules does not depend on the site's masking policy, because a report may leave the organisation.

@@ -67,7 +67,7 @@ type Counter func(context.Context) (int, error)
 // Catalog queries the stores. All fields are required. Nodes returns the statistics of the site's nodes that answered,
 // and whether all of them did.
 type Catalog struct {
-	Config *config.Config
+	Config func() *config.Config
 	Nodes  func(context.Context) (answered []api.Vitals, all bool)
 	// Events counts the events that match expr. The Top field of its result has one count for each node.
 	Events func(ctx context.Context, store, expr string, since time.Time) (api.QueryResult, error)
@@ -99,10 +99,10 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 		n, err := count(ctx)
 		class.Placement = "replicated"
 		class.Count = uint64(n)
-		class.Nodes = []NodeCount{{c.Config.Node, uint64(n)}}
+		class.Nodes = []NodeCount{{c.Config().Node, uint64(n)}}
 		return class.withError(err)
 	}
-	storeConfig := c.Config.Store
+	storeConfig := c.Config().Store
 	return []StoredClass{
 		c.countEvents(ctx, StoredClass{Class: "traffic", Store: "events", Days: storeConfig.EventDays, Query: "*"}),
 		c.countEvents(ctx, StoredClass{
@@ -122,7 +122,7 @@ func (c *Catalog) List(ctx context.Context) []StoredClass {
 		replicated(StoredClass{
 			Class:   "alerts",
 			Store:   "ledger",
-			Days:    c.Config.History.Days,
+			Days:    c.Config().History.Days,
 			Counted: "all",
 		}, c.Alerts),
 		replicated(StoredClass{Class: "incidents", Store: "ledger", Counted: "open"}, c.Incidents),
@@ -137,7 +137,7 @@ func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClas
 	class.Placement = "sharded"
 	class.Counted = "day"
 	class.Nodes = []NodeCount{}
-	if c.Config.Store.IsExternal() {
+	if c.Config().Store.IsExternal() {
 		class.Placement = "cluster"
 	}
 	result, err := c.Events(ctx, class.Store, class.Query, time.Now().Add(-countWindow))

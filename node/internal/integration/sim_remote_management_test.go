@@ -13,9 +13,9 @@ import (
 	"fengsui/node/siem/blocking"
 )
 
-func (d *simDesk) allowAbove(access remotemgmt.Access) {
+func (d *simDesk) allowAbove(access remotemgmt.Access, scopes ...remotemgmt.Scope) {
 	d.n.s.t.Helper()
-	d.call("", "PUT /remote-access", remotemgmtmod.RemoteAccess{Access: access}, nil)
+	d.call("", "PUT /remote-access", remotemgmtmod.RemoteAccess{Access: access, Scopes: scopes}, nil)
 }
 
 // waitForReport waits until a site and its nodes can be reached from n.
@@ -122,5 +122,70 @@ func TestSettingsFromAboveApplyOnlyWhereTheyAreAllowed(t *testing.T) {
 		below.allowAbove(remotemgmt.AccessRead)
 		waitForState("440106", "refused", "uplink allow change")
 		expect(below, api.OriginDefault, blocking.Unset)
+	})
+}
+
+func TestRetentionBackupsAndChannelsNeedTheirOwnConsent(t *testing.T) {
+	bubble(t, func(s *sim) {
+		const secret = "MARKED"
+		city := s.add("440100", "n1", "")
+		county := city.child("440106")
+		above, below := city.operatorDesk(), county.operatorDesk()
+		city.waitForReport("440106", 1)
+		waitFor := func(want string) {
+			s.t.Helper()
+			s.until("the policy's status has "+want, func() error {
+				status, err := city.node.policy.PolicyStatus(s.t.Context(), "", "settings", "base")
+				if got := fmt.Sprint(status.Sites); !strings.Contains(got, want) {
+					return fmt.Errorf("the sites are %s", got)
+				}
+				return err
+			})
+		}
+		expect := func(wantDays int, wantEvery time.Duration, wantChannels int) {
+			s.t.Helper()
+			var channels []any
+			below.call("", "GET /notify/channels", nil, &channels)
+			got := county.node.ConfigInForce()
+			if got.Store.LogDays != wantDays || got.Backup.Every != wantEvery || len(channels) != wantChannels {
+				s.t.Errorf("got %d days, a backup every %v and %d channels, want %d, %v and %d",
+					got.Store.LogDays, got.Backup.Every, len(channels), wantDays, wantEvery, wantChannels)
+			}
+		}
+		own := county.node.ConfigInForce()
+		channel := sure(remotemgmt.ExpandChannel("channel city webhook https://127.0.0.1/"+secret, nil))
+		request := api.PolicyRequest{
+			Kind: "settings", Name: "base", Targets: []string{"440106"},
+			Body: []byte("retention logs=400\nbackup every=6h\n" + channel),
+		}
+		var preview, channels, report any
+		above.call("", "POST /policy-preview", request, &preview)
+		below.allowAbove(remotemgmt.AccessChange)
+		above.call("", "POST /policies", request, nil)
+		waitFor("--also retention,backups,channels")
+		expect(own.Store.LogDays, own.Backup.Every, 0)
+
+		below.allowAbove(remotemgmt.AccessChange, remotemgmt.ScopeRetention, remotemgmt.ScopeBackups, remotemgmt.ScopeChannels)
+		waitFor("applied")
+		expect(400, 6*time.Hour, 1)
+		below.call(api.CodeBadRequest, "DELETE /notify/channels/city", nil, nil)
+		var shown api.Policy
+		below.call("", "GET /policies/settings/base", nil, &shown)
+		below.call("", "GET /notify/channels", nil, &channels)
+		above.call("", "GET /site-report?site=440106&section=support", nil, &report)
+		for _, answer := range []any{preview, channels, report, string(shown.Body)} {
+			if got := fmt.Sprint(answer); strings.Contains(got, secret) || !strings.Contains(got, "https://127.0.0.1") {
+				s.t.Errorf("got %s, want the channel's host without its secret", got)
+			}
+		}
+
+		county.off()
+		county.on()
+		below = county.operatorDesk()
+		expect(400, 6*time.Hour, 1)
+
+		below.allowAbove(remotemgmt.AccessChange)
+		waitFor("refused")
+		expect(400, own.Backup.Every, 0)
 	})
 }

@@ -78,14 +78,14 @@ func (m *Module) openCopies() (err error) {
 			return logs.Journaled - logs.Waiting + alerts.Journaled - alerts.Waiting
 		},
 		StoreFlushDelay: victorialogs.DurabilityDelay,
-		Retention:       m.Store.Retention(event.ClassLog),
+		Retention:       func() time.Duration { return m.Store.Retention(event.ClassLog) },
 		CopyTimeout:     m.Config.Store.CopyWait,
 		Disabled:        m.Config.Store.CopyOff,
 		Adopt:           m.Config.Store.Adopt,
 		Logger:          m.Log.With("part", "log copies"),
 	}
 	if m.Config.Store.IsExternal() {
-		cfg.Retention = externalStoreCopyTTL
+		cfg.Retention = func() time.Duration { return externalStoreCopyTTL }
 	}
 	m.copies, err = logcopy.Open(cfg)
 	if err != nil {

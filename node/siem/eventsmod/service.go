@@ -58,6 +58,10 @@ func (m *Module) openEvents() (err error) {
 		cfg.Command = m.Engine
 		cfg.Repair = m.repairStore
 		cfg.Clock = m.Clock
+		cfg.ExtendedRetention = func() victorialogs.RetentionPeriods {
+			store := m.ConfigInForce().Store
+			return victorialogs.RetentionPeriods{days(store.EventDays), days(store.LogDays), days(store.AlertDays)}
+		}
 	}
 	// A copy is a complete replica of the store. There is one copy, or two if the store is mirrored.
 	copies, err := m.openStore(cfg)

@@ -34,6 +34,9 @@ type Issued struct {
 	// The Manager only stores the blocking method, so that it is known at the next start.
 	BlockingMethod string `json:"blocking_method,omitempty"`
 	BlockingDevice string `json:"blocking_device,omitempty"`
+
+	Retention config.IssuedKeys `json:"retention,omitempty"`
+	Backup    config.IssuedKeys `json:"backup,omitempty"`
 }
 
 // IssuedError says which policy could not be applied.
@@ -58,6 +61,9 @@ func (m *Manager) CheckIssued(policy Issued, others []Issued) error {
 	s.inForce = append(slices.Clone(others), policy)
 	next := m.buildState(current.file, s)
 	if err := checkIssuedOptions(without, policy); err != nil {
+		return err
+	}
+	if err := checkIssuedStorage(current, policy, others); err != nil {
 		return err
 	}
 	if len(next.sources) > sourcesMax || len(next.inputs) > inputsMax {
@@ -173,6 +179,7 @@ func (m *Manager) ApplyIssued(ctx context.Context, policies []Issued, verify fun
 		// Only now are the settings stored, so that a restart during the trial takes them back too.
 		err = m.change(ctx, func(_ *state, toSave *stored) (string, error) {
 			toSave.Issued = policies
+			toSave.Retention = mergeRetention(toSave.Retention, policies)
 			return "", nil
 		})
 	}

@@ -16,6 +16,8 @@ import (
 // from both. It is immutable.
 type state struct {
 	file            *config.Config
+	config          *config.Config // file, with issuedKeys applied
+	issuedKeys      config.IssuedKeys
 	stored          stored
 	sources, inputs []item
 }
@@ -89,6 +91,7 @@ func inputItem(origin string, in config.Input) item {
 // with an earlier one is disabled.
 func (m *Manager) buildState(file *config.Config, s stored) *state {
 	out := &state{file: file, stored: s}
+	out.config, out.issuedKeys = file.WithIssued(s.collectIssuedKeys())
 	for _, c := range file.Capture {
 		out.sources = append(out.sources, sourceItem(api.OriginFile, c))
 	}

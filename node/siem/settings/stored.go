@@ -30,6 +30,8 @@ type stored struct {
 
 	Issued    []Issued    `json:"issued,omitempty"`
 	TakenBack []TakenBack `json:"taken_back,omitempty"`
+	// Retention holds the periods that were last issued. They outlast their policy, whose end must not delete data.
+	Retention config.IssuedKeys `json:"retention,omitempty"`
 	// inForce differs from Issued only while new policies are on trial.
 	inForce []Issued
 }

@@ -78,7 +78,7 @@ func (m *Module) restoreSegment(ctx context.Context, name string) bool {
 	if repair() {
 		return true
 	}
-	backupDir := m.Live.Load().Backup.Dir
+	backupDir := m.ConfigInForce().Backup.Dir
 	if backupDir == "" || ctx.Err() != nil {
 		return false
 	}

@@ -83,7 +83,7 @@ func (m *Module) openHistory() (err error) {
 		IsTop:       func() bool { return m.Parent() == nil },
 		Child:       m.mesh.ChildOf,
 		ReadBarrier: m.Cluster.Catchup,
-		Retention:   archiver.Retention{Days: m.Config.History.Days, Bytes: quota},
+		Retention:   archiver.Retention{Days: func() int { return m.ConfigInForce().History.Days }, Bytes: quota},
 		Clock:       m.Clock,
 		Logger:      m.Log.With("part", "history"),
 	})

@@ -52,6 +52,7 @@ type Notifier struct {
 	rules    *docstore.Collection[*Rules]
 	channels *docstore.Collection[*Channel]
 	notices  *docstore.Collection[*Notice]
+	issued   atomic.Pointer[[]IssuedChannel]
 	writeMu  sync.Mutex // avoids write conflicts between goroutines of this node
 
 	// Accepted counts the deliveries that were accepted, and Failed those that were given up. Unreached counts the
@@ -81,7 +82,13 @@ func (n *Notifier) Len() uint64 { return n.notices.Len() }
 
 func (n *Notifier) sortedChannels() ([]*Channel, error) {
 	all, err := n.channels.All()
-	return slices.SortedFunc(maps.Values(all), func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) }), err
+	channels := slices.Collect(maps.Values(all))
+	for _, c := range n.IssuedChannels() {
+		c.isIssued = true
+		channels = append(channels, &c.Channel)
+	}
+	slices.SortFunc(channels, func(a, b *Channel) int { return cmp.Compare(a.ID, b.ID) })
+	return channels, err
 }
 
 // loadSnapshot reads the current state that decides who is notified and how.
@@ -104,7 +111,7 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 func (n *Notifier) IsDutyRoomReachable() bool {
 	// shift is nil if no duty shift covers the current time.
 	shift, err := n.cfg.Duty.At(time.Now().UTC())
-	channels, errChannels := n.channels.All()
+	channels, errChannels := n.sortedChannels()
 	return err == nil && errChannels == nil && (shift != nil || len(channels) > 0)
 }
 

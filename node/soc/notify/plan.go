@@ -51,8 +51,9 @@ func channelKinds(methods []string) []string {
 	})
 }
 
+// hasEnabledChannel ignores the channels from above, so that they take no message away from the site's own.
 func hasEnabledChannel(kinds []string, channels []*Channel) bool {
-	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && slices.Contains(kinds, c.Kind) })
+	return slices.ContainsFunc(channels, func(c *Channel) bool { return !c.Off && !c.isIssued && slices.Contains(kinds, c.Kind) })
 }
 
 // planAllows reports whether the emergency plan allows message m to use channel c. m.Via lists the delivery methods

@@ -64,7 +64,7 @@ func defaultRules() *Rules {
 func (n *Notifier) Rules() (*Rules, error) {
 	all, err := n.rules.All()
 	if r := all[rulesID]; r != nil {
-		return r, err
+		return n.extendToIssued(r), err
 	}
 	channels, errChannels := n.sortedChannels()
 	return rulesFromPlan(n.cfg.Plan(), channels), errors.Join(err, errChannels)
@@ -146,6 +146,8 @@ type Channel struct {
 	docstore.Head
 	gateway.Gateway
 	Off bool `json:"off,omitempty"`
+
+	isIssued bool // it comes from a site above
 }
 
 // redactionMark is shown in place of a secret, and in place of the query of a URL, which holds a chat robot's key.
@@ -188,6 +190,8 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 	switch {
 	case err != nil:
 		return err
+	case n.findPolicy(c.ID) != "":
+		return errIssued(c.ID)
 	case !channelNamePattern.MatchString(c.ID):
 		return docstore.Invalidf("the name of a channel has up to 24 letters, digits and hyphens")
 	// The caller sent back the redacted gateway unchanged, so keep the stored secret and address.
@@ -259,6 +263,9 @@ func (r *Rules) withFeishu() *Rules {
 
 // RemoveChannel removes a channel. Its pending deliveries fail.
 func (n *Notifier) RemoveChannel(ctx context.Context, name string) error {
+	if n.findPolicy(name) != "" {
+		return errIssued(name)
+	}
 	c, err := n.channels.Get(name)
 	if err != nil {
 		return err
@@ -276,6 +283,8 @@ type ChannelStatus struct {
 	Error    string  `json:"error,omitempty" doc:"of the newest notice that it was tried with"`
 
 	Unchecked int `json:"unchecked,omitempty" doc:"sent through an SMS channel without expect"`
+
+	Policy string `json:"policy,omitempty" doc:"the policy of a site above that sets the channel"`
 }
 
 // Channels returns the status of every channel, sorted by name.
@@ -308,7 +317,7 @@ func (n *Notifier) Channels() ([]ChannelStatus, error) {
 			Waiting:   counts[Waiting],
 			Error:     lastError,
 			Unchecked: counts[Unchecked],
-		})
+		}.withPolicy(n.findPolicy(c.ID)))
 	}
 	return list, err
 }

@@ -114,7 +114,7 @@ func (s *site) start(i int) {
 		IsTop:       func() bool { return true },
 		Child:       func(origin identity.Site) identity.Site { return origin[:min(len(origin), 8)] },
 		ReadBarrier: func(context.Context) error { return nil },
-		Retention:   Retention{Days: 365, Bytes: 1 << 40},
+		Retention:   Retention{Days: func() int { return 365 }, Bytes: 1 << 40},
 	})
 }
 

@@ -17,15 +17,15 @@ const day = 24 * time.Hour
 // Retention is the retention policy: how long records are kept and how much space they may use. Records are archived in
 // files called segments. A record's class is its kind, such as alert or ticket.
 type Retention struct {
-	Days  int    // for all classes, except where minCaseRetention is longer
-	Bytes uint64 // for all segments together
+	Days  func() int // for all classes, except where minCaseRetention is longer
+	Bytes uint64     // for all segments together
 }
 
 // minCaseRetention is the minimum retention of warnings, incidents and tickets.
 const minCaseRetention = 3 * 365 * day
 
 func (r Retention) forClass(class wire.Class) time.Duration {
-	d := time.Duration(r.Days) * day
+	d := time.Duration(r.Days()) * day
 	switch class {
 	case wire.ClassWarning, wire.ClassIncident, wire.ClassTicket:
 		return max(d, minCaseRetention)

@@ -323,7 +323,7 @@ func (s *Service) insertFile(ctx context.Context, name string, size int64) error
 func (s *Service) insertClass(ctx context.Context, store Store, class event.Class, bodies [][]byte) (err error) {
 	// Skip logs that are past the retention period, or within fileAgeMax (one day) of its end. The store would put a
 	// log that is too old under today's date.
-	cutoff := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention).UnixNano()
+	cutoff := s.cfg.Clock.Now().Add(fileAgeMax - s.cfg.Retention()).UnixNano()
 	var decoded, missing event.Batch
 	var e event.Event
 	var stored []uint64

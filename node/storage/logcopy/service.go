@@ -55,11 +55,11 @@ type Config struct {
 	IsRejected func(error) bool // reports whether the store has permanently rejected a batch
 	// Stored returns how many of the journal's logs and alerts have been handed to the store or skipped.
 	Stored          func() uint64
-	StoreFlushDelay time.Duration // time until the store has written inserted logs to disk
-	Retention       time.Duration // how long logs are kept
-	CopyTimeout     time.Duration // how long Commit waits for the copy
-	Disabled        bool          // this node's logs are not copied; it still holds copies for others
-	Adopt           []string      // removed nodes whose logs this one takes over
+	StoreFlushDelay time.Duration        // time until the store has written inserted logs to disk
+	Retention       func() time.Duration // how long logs are kept
+	CopyTimeout     time.Duration        // how long Commit waits for the copy
+	Disabled        bool                 // this node's logs are not copied; it still holds copies for others
+	Adopt           []string             // removed nodes whose logs this one takes over
 	Logger          *slog.Logger
 
 	FileBytes int64  // 0 = 32 MiB
@@ -267,5 +267,5 @@ func sleepOrWake(ctx context.Context, wake <-chan struct{}, d time.Duration) boo
 // begun, and its newest log may be up to fileAgeMax later.
 func (s *Service) isExpired(name string) bool {
 	begun, _, _ := parseName(name)
-	return s.cfg.Clock.Age(begun) > s.cfg.Retention+fileAgeMax
+	return s.cfg.Clock.Age(begun) > s.cfg.Retention()+fileAgeMax
 }

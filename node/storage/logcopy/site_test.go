@@ -150,7 +150,7 @@ func (n *node) on(change ...func(*Config)) *node {
 		IsRejected:      func(error) bool { return false },
 		Stored:          func() uint64 { return journal.Stats().Accepted.Sum() },
 		StoreFlushDelay: 15 * time.Second,
-		Retention:       keep,
+		Retention:       func() time.Duration { return keep },
 		CopyTimeout:     5 * time.Second,
 		FileBytes:       600,
 		FreeMin:         1,

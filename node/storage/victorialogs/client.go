@@ -178,11 +178,11 @@ func (c *client) insertPath() string {
 // encode encodes a batch as rows. The caller returns the encoder to the pool.
 func (c *client) encode(b *event.Batch) *rowEncoder {
 	encoder := c.encoders.Get().(*rowEncoder)
-	encoder.reset(time.Now(), c.class.retention)
+	encoder.reset(time.Now(), c.class.currentRetention())
 	// If the system clock may have jumped, also accept event times near the time that it was expected to show. A nil
 	// clock guard counts as trusted.
 	if !c.clock.Trusted() {
-		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.retention)
+		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.currentRetention())
 	}
 	// Preallocate, because the pool may have dropped the buffer, and growing it stepwise would copy it five times.
 	encoder.bytes = slices.Grow(encoder.bytes, min(2*b.Size(), maxPreallocBytes))

@@ -73,12 +73,12 @@ func (p *process) deleteExpiredDays(ctx context.Context, lastEmergency *time.Tim
 	}
 	for _, day := range stored {
 		// UnconfirmedSpanAge takes the system clock at face value.
-		looksExpired := p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) >= p.class.retention
+		looksExpired := p.cfg.Clock.UnconfirmedSpanAge(day.start, day.end) >= p.class.currentRetention()
 		if !looksExpired {
 			continue
 		}
 		// SpanAge discounts the jumps of the clock that are not yet confirmed.
-		certainlyExpired := p.cfg.Clock.SpanAge(day.start, day.end) >= p.class.retention
+		certainlyExpired := p.cfg.Clock.SpanAge(day.start, day.end) >= p.class.currentRetention()
 		if !certainlyExpired {
 			emergencyDue := p.isAboutToRefuse() && time.Since(*lastEmergency) >= emergencyInterval
 			if !emergencyDue {

@@ -28,6 +28,15 @@ type classConfig struct {
 	name      string
 	retention time.Duration
 	memory    int64 // bytes for caches, on a machine with at least fullCacheMemory
+
+	extendedRetention func() time.Duration // may be nil
+}
+
+func (c classConfig) currentRetention() time.Duration {
+	if c.extendedRetention == nil {
+		return c.retention
+	}
+	return max(c.retention, c.extendedRetention())
 }
 
 // On a machine with less than fullCacheMemory, the caches shrink in proportion, down to minCacheBytes.
@@ -73,6 +82,8 @@ type Config struct {
 	Command   []string
 	URL       string // URL of an external VictoriaLogs cluster; "" = embedded engines
 	Retention RetentionPeriods
+	// ExtendedRetention, if set, returns periods that may change while the store runs. Those longer than Retention apply.
+	ExtendedRetention func() RetentionPeriods
 	// Nodes lists the storage nodes that hold the events, as host:port; nil means that there are none. With storage
 	// nodes, the embedded engines store no events, and only merge the storage nodes' responses.
 	Nodes   func() []string
@@ -144,6 +155,9 @@ func New(cfg Config) (*Store, error) {
 		if cfg.Retention[i] != 0 {
 			cls.retention = cfg.Retention[i]
 		}
+		if cfg.ExtendedRetention != nil {
+			cls.extendedRetention = func() time.Duration { return cfg.ExtendedRetention()[i] }
+		}
 		if cfg.URL != "" {
 			// In a cluster at a URL, each class is its own tenant, numbered from 1.
 			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), cls, nil, cfg.NewEncryptor)
@@ -210,7 +224,7 @@ func (s *Store) Generation(c event.Class) uint64 {
 }
 
 // Retention returns how long events of a class are kept.
-func (s *Store) Retention(c event.Class) time.Duration { return s.clients[c].class.retention }
+func (s *Store) Retention(c event.Class) time.Duration { return s.clients[c].class.currentRetention() }
 
 // State is the status of one storage, for operators.
 type State struct {
@@ -232,7 +246,7 @@ type State struct {
 func (s *Store) States() []State {
 	list := make([]State, 0, numClasses)
 	for _, c := range s.clients {
-		st := State{Class: c.class.name, Retention: c.class.retention, Up: true, Refused: c.refusedInserts.Load()}
+		st := State{Class: c.class.name, Retention: c.class.currentRetention(), Up: true, Refused: c.refusedInserts.Load()}
 		if c.proc != nil {
 			c.proc.fillState(&st)
 		}

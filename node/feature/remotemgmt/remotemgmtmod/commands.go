@@ -3,6 +3,7 @@ package remotemgmtmod
 import (
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -99,7 +100,13 @@ func printSettings(f *command.Flags, r remotemgmt.NodeReport) error {
 	if r.Blocking != nil {
 		t.Row("blocking", "-", "-", strings.TrimSpace(string(r.Blocking.Method)+" "+r.Blocking.Device))
 	}
-	t.Row("uplink allow", "-", "-", string(r.Access))
+	for _, key := range slices.Sorted(maps.Keys(r.IssuedKeys)) {
+		t.Row(key, describeOrigin(f, api.OriginPolicy), "-", r.IssuedKeys[key])
+	}
+	for _, name := range slices.Sorted(maps.Keys(r.IssuedChannels)) {
+		t.Row("channel "+name, describeOrigin(f, api.OriginPolicy), "-", r.IssuedChannels[name])
+	}
+	t.Row("uplink allow", "-", "-", strings.TrimSpace(string(r.Access)+" "+strings.Join(r.Scopes, ",")))
 	return t.Print(f.Env.Stdout)
 }
 
@@ -122,34 +129,47 @@ func describeOrigin(f *command.Flags, origin string) string {
 }
 
 func uplinkAllowCommand() command.Command {
-	return command.ForNode("uplink allow", "[none | read | change] [--yes] [--json]", 0, 1,
+	return command.ForNode("uplink allow", "[none | read | change] [--also LIST] [--yes] [--json]", 0, 1,
 		"show or choose what the sites above may do here",
 		`With read, the default, they may read this site's status, diagnosis and settings. With change, their policies of settings also take
 the place of what was set here by command or in the console; the configuration file still comes first. Leaving change ends those settings.
 none allows neither. Alerts, queries and other policies are not affected.
+change covers retention, backups and channels only as far as --also names them. Each choice replaces the one before.
 
-    fengsui uplink allow change`,
+    fengsui uplink allow change --also backups,channels`,
 		func(f *command.Flags) command.Action {
+			var wanted RemoteAccess
+			f.Var((*command.List)(&wanted.Scopes), "also", "retention, backups or channels")
 			return func(ctx context.Context, c *api.Client) error {
 				if len(f.Args) == 1 && !slices.Contains([]string{"none", "read", "change"}, f.Args[0]) {
 					return command.Usagef("want %s", "none, read or change")
 				}
+				wanted.Access = remotemgmt.Access(strings.Join(f.Args, ""))
+				if err := remotemgmt.CheckScopes(wanted.Access, wanted.Scopes); err != nil {
+					return command.Usagef("%v", err)
+				}
 				setting, err := GetRemoteAccess.Call(ctx, c, api.NoInput{})
 				if err == nil && len(f.Args) == 1 {
-					setting, err = changeAccess(ctx, f, c, setting.Access, remotemgmt.Access(f.Args[0]))
+					setting, err = changeAccess(ctx, f, c, setting, wanted)
 				}
-				return command.Present(f, setting, err, func(s RemoteAccess) string { return describeAccess(f, s.Access) })
+				return command.Present(f, setting, err, func(s RemoteAccess) string { return describeAccess(f, s.Access) + describeScopes(f, s) })
 			}
 		})
 }
 
-func changeAccess(ctx context.Context, f *command.Flags, c *api.Client, from, to remotemgmt.Access) (RemoteAccess, error) {
-	if from == remotemgmt.AccessChange && to != from {
+func changeAccess(ctx context.Context, f *command.Flags, c *api.Client, from, to RemoteAccess) (RemoteAccess, error) {
+	isEnded := func(scope remotemgmt.Scope) bool { return !slices.Contains(to.Scopes, scope) }
+	if to.Access == from.Access && slices.ContainsFunc(from.Scopes, isEnded) {
+		if err := f.Confirm("Policies that need the consent which you withdraw will end here, with all their settings."); err != nil {
+			return RemoteAccess{}, err
+		}
+	}
+	if from.Access == remotemgmt.AccessChange && to.Access != from.Access {
 		if err := f.Confirm("The sources, inputs and other settings that the sites above have issued will end here."); err != nil {
 			return RemoteAccess{}, err
 		}
 	}
-	return SetRemoteAccess.Call(ctx, c, api.BodyOf(RemoteAccess{to}))
+	return SetRemoteAccess.Call(ctx, c, api.BodyOf(to))
 }
 
 func describeAccess(f *command.Flags, access remotemgmt.Access) string {
@@ -160,4 +180,11 @@ func describeAccess(f *command.Flags, access remotemgmt.Access) string {
 		return f.T("the sites above may read this site's status and settings\n")
 	}
 	return f.T("the sites above may neither read nor change this site's settings\n")
+}
+
+func describeScopes(f *command.Flags, setting RemoteAccess) string {
+	if len(setting.Scopes) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(f.T("they may also set: %s\n"), strings.Join(setting.Scopes, ", "))
 }

@@ -20,6 +20,7 @@ import (
 const (
 	defaultObservationPeriod = time.Minute
 	defaultWait              = 10 * time.Minute
+	maxOptionFileBytes       = 16 << 10
 	sitesPerCanary           = 10
 	// reconnectWait is how long the command waits for a site that has accepted the preview and then lost its link.
 	reconnectWait = 2 * time.Minute
@@ -36,13 +37,19 @@ func siteConfigureCommand() command.Command {
   home NETWORK…
   evidence on|off
   blocking machine|none|device NAME
+  retention KEY=DAYS…            history, events, logs, alerts; never below the default
+  backup KEY=VALUE…              every, dir, parent, quota, events, shared_disk, as in the configuration
+  channel NAME WAY ADDRESS KEY=VALUE…
+                                 the options of fengsui channel set; secret, proxy-secret, roots and body name files
 
-The sites must have chosen fengsui uplink allow change. Each first says whether it would accept the settings; --check stops there.
+The sites must have chosen fengsui uplink allow change, and for the last three --also retention, backups or channels.
+Each first says whether it would accept the settings; --check stops there.
 A tenth of them then get the settings for a minute before the rest; --canary, --share, --observe, --limit and --on-failure change
 that, as in policy issue. A site that cannot apply them keeps its old ones. It takes them back if a replaced source or input
 receives nothing for two minutes, though the old one did, or if they cut its link.
 The command waits up to --timeout (10m), lists the sites where the settings are not in force, and fails if there are any.
-Sites that join a --tier later get the settings too. fengsui policy withdraw settings NAME brings the sites' own settings back.
+Sites that join a --tier later get the settings too. fengsui policy withdraw settings NAME brings the sites' own settings back,
+except for retention, so that it deletes no data.
 
     fengsui site configure syslog 'input syslog name=devices listen=0.0.0.0:514' --tier county`,
 		func(f *command.Flags) command.Action {
@@ -56,11 +63,16 @@ Sites that join a --tier later get the settings too. fengsui policy withdraw set
 			timeout := f.Duration("timeout", defaultWait, "how long to wait")
 			return func(ctx context.Context, c *api.Client) error {
 				r.Name = f.Args[0]
-				r.Body = []byte(strings.Join(f.Args[1:], "\n") + "\n")
 				if len(r.Targets)+len(r.Terms.Tiers)+len(r.Terms.Labels) == 0 {
 					return command.Usagef("want %s", "--site, --tier or --label")
 				}
-				if _, err := remotemgmt.Parse(r.Body); err != nil {
+				body, err := composePolicy(f.Env, f.Args[1:])
+				if err != nil {
+					return command.Usagef("%v", err)
+				}
+				r.Body = body
+				parsed, err := remotemgmt.Parse(body)
+				if err != nil {
 					return command.Usagef("%v", err)
 				}
 				preview, err := previewSettings(ctx, c, r)
@@ -70,10 +82,38 @@ Sites that join a --tier later get the settings too. fengsui policy withdraw set
 				if *checkOnly {
 					return printPreview(f, preview)
 				}
+				if i := slices.IndexFunc(preview.Sites, lacksSetting); i >= 0 && len(parsed.Channels) > 0 {
+					return fmt.Errorf("the release of %s would show the secrets of channels: upgrade it, or choose other sites",
+						preview.Sites[i].Site)
+				}
 				return issueSettings(ctx, f, c, r, preview, *timeout)
 			}
 		})
 }
+
+// composePolicy returns the text of a policy with the given settings.
+func composePolicy(env command.Env, settings []string) (body []byte, err error) {
+	isStdinUsed := false
+	readFile := func(name string) (string, error) {
+		if name == "-" && isStdinUsed {
+			return "", errors.New("only one value can come from standard input: put the others in files")
+		}
+		isStdinUsed = isStdinUsed || name == "-"
+		text, err := command.ReadText(env, name, maxOptionFileBytes)
+		return strings.TrimSpace(string(text)), err
+	}
+	for _, setting := range settings {
+		lines, err := remotemgmt.ExpandChannel(setting, readFile)
+		if err != nil {
+			return nil, err
+		}
+		body = append(body, lines+"\n"...)
+	}
+	return body, nil
+}
+
+// lacksSetting reports whether a site's release is too old to know a line of a valid policy.
+func lacksSetting(s api.SiteCheck) bool { return strings.Contains(s.Reason, "is no setting") }
 
 func previewSettings(ctx context.Context, c *api.Client, r api.PolicyRequest) (api.PolicyCheck, error) {
 	tree, err := c.Topology(ctx)

@@ -23,6 +23,7 @@ import (
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
 	"fengsui/node/site/tree"
+	"fengsui/node/soc/dispatch/dispatchmod"
 )
 
 // Module implements module.Module.
@@ -33,6 +34,7 @@ type Module struct {
 	settings *settingsmod.Module
 	blocking *blockingmod.Module
 	sensor   *sensormod.Module
+	dispatch *dispatchmod.Module
 	node     api.Node
 
 	Hooks Hooks
@@ -51,9 +53,9 @@ type Hooks struct {
 // New returns the module, not yet open.
 func New(
 	tree *tree.Tree, policy *policymod.Module, settings *settingsmod.Module, blocking *blockingmod.Module,
-	sensor *sensormod.Module, node api.Node,
+	sensor *sensormod.Module, dispatch *dispatchmod.Module, node api.Node,
 ) *Module {
-	return &Module{tree: tree, policy: policy, settings: settings, blocking: blocking, sensor: sensor, node: node}
+	return &Module{tree: tree, policy: policy, settings: settings, blocking: blocking, sensor: sensor, dispatch: dispatch, node: node}
 }
 
 // Spec implements module.Module.
@@ -81,6 +83,8 @@ func (m *Module) open(h *module.Host) error {
 	m.policy.Handle(policy.KindSettings, &remotemgmt.Builder{
 		Site:        m.Config.Site,
 		Access:      m.access.Get,
+		Scopes:      m.access.Scopes,
+		Notifier:    m.dispatch.Service.Notifier,
 		Settings:    m.settings.Manager,
 		Blocker:     m.blocking.Service,
 		LastPackets: m.lastPackets,
@@ -213,6 +217,14 @@ func (m *Module) collect(ctx context.Context, section remotemgmt.Section) remote
 		}
 		if access, err := m.access.Get(); succeeded(err) {
 			report.Access = access
+		}
+		if scopes, err := m.access.Scopes(); succeeded(err) {
+			report.Scopes = scopes
+		}
+		report.IssuedKeys = m.settings.Manager.IssuedKeys()
+		report.IssuedChannels = map[string]string{}
+		for _, c := range m.dispatch.Service.Notifier.IssuedChannels() {
+			report.IssuedChannels[c.ID] = remotemgmt.DescribeChannel(c)
 		}
 	}
 	if section == remotemgmt.SectionSupport {

@@ -3,6 +3,7 @@ package remotemgmtmod
 import (
 	"cmp"
 	"context"
+	"errors"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -32,7 +33,8 @@ var GetSiteReport = api.Endpoint[SiteReportInput, remotemgmt.SiteReport]{
 
 // RemoteAccess is what a site allows the sites above to do.
 type RemoteAccess struct {
-	Access remotemgmt.Access `json:"access" enum:"none,read,change"`
+	Access remotemgmt.Access  `json:"access" enum:"none,read,change"`
+	Scopes []remotemgmt.Scope `json:"also,omitempty" maxItems:"16" doc:"with change: retention, backups, channels; absent: none"`
 }
 
 // GetRemoteAccess returns what this site allows the sites above.
@@ -60,14 +62,15 @@ func (m *Module) routes(r *api.Router) {
 	api.Handle(r, tag, GetSiteReport, m.fetchReport)
 	api.Handle(r, tag, GetRemoteAccess, func(context.Context, *api.NoInput) (RemoteAccess, error) {
 		access, err := m.access.Get()
-		return RemoteAccess{access}, err
+		scopes, scopesErr := m.access.Scopes()
+		return RemoteAccess{Access: access, Scopes: scopes}, errors.Join(err, scopesErr)
 	})
 	api.HandleStored(r, tag, SetRemoteAccess, func(ctx context.Context, in *api.Body[RemoteAccess]) (RemoteAccess, error) {
 		if session := api.CallerOf(ctx).Session; session != nil && session.Account.Source == user.SourceAbove {
 			return RemoteAccess{}, api.Problemf(api.CodeRefused, "ask somebody of this site",
 				"a visitor cannot decide what the sites above may do")
 		}
-		return in.Body, m.access.Set(ctx, in.Body.Access)
+		return in.Body, m.access.Set(ctx, in.Body.Access, in.Body.Scopes...)
 	})
 }
 

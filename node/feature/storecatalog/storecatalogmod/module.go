@@ -89,7 +89,7 @@ func (m *Module) Spec() module.Spec {
 }
 
 func (m *Module) open(h *module.Host) error {
-	m.catalog.Config = h.Config
+	m.catalog.Config = h.ConfigInForce
 	return nil
 }
 

@@ -52,7 +52,7 @@ func (m *Module) openCollector() error {
 		Journal:      m.events.Logs(),
 		Packs:        m.Packs.Packs,
 		Dir:          filepath.Join(m.Config.Data, positionsDir),
-		Retention:    time.Duration(m.Config.History.Days) * 24 * time.Hour,
+		Retention:    time.Duration(m.ConfigInForce().History.Days) * 24 * time.Hour,
 		OnSilence:    m.senderSilent,
 		AddContext:   processes.Observe,
 		NewEvaluator: m.newObservedEvaluator,
@@ -60,7 +60,7 @@ func (m *Module) openCollector() error {
 		SendersMax:   m.Limits.Value(limits.InputSenders),
 		MultilineMax: m.Limits.Value(limits.MultilineLogs),
 		// Keep the file read positions of a removed input for the longer of the two configured retention periods.
-		PositionRetention: time.Duration(min(max(m.Config.History.Days, m.Config.Store.LogDays),
+		PositionRetention: time.Duration(min(max(m.ConfigInForce().History.Days, m.ConfigInForce().Store.LogDays),
 			positionDaysMax)) * 24 * time.Hour,
 		// Configured reports whether an input still exists. RemoveFile deletes an expired position file through the
 		// inventory of the data directory, so that the deletion is not reported as damage.

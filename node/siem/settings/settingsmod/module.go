@@ -28,5 +28,6 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.Config.HomeNet = m.Manager.HomeNet()
+	m.ConfigWithPolicies = m.Manager.Config
 	return nil
 }

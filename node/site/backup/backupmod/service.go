@@ -16,6 +16,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/gmcrypto/sealfile"
 	"fengsui/node/api"
+	"fengsui/node/config"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup"
 	"fengsui/node/site/backup/eventbackup"
@@ -89,7 +90,7 @@ func (m *Module) checkBackups(ctx context.Context) []telemetry.Problem {
 }
 
 func (m *Module) eventSettings() eventbackup.Settings {
-	c := m.Live.Load().Backup
+	c := m.ConfigInForce().Backup
 	s := eventbackup.Settings{Plan: m.backupPlan(), Events: c.Events, SharedDisk: c.SharedDisk}
 	if len(m.Cluster.Servers()) > 1 {
 		s.Node = m.Config.Node
@@ -130,17 +131,18 @@ func (m *Module) openBackups() error {
 	m.store = &backup.Store{
 		Dir:   filepath.Join(m.Config.Data, childBackupsDir),
 		Name:  m.Config.Site + "/" + m.Config.Node,
-		Quota: func() int64 { return m.Live.Load().Backup.Quota },
+		Quota: func() int64 { return m.ConfigInForce().Backup.Quota },
 	}
 	m.store.Handlers = map[string]backup.Handler{backup.KindEvents: eventbackup.NewHandler(m.store)}
 	m.events = &eventbackup.Service{
-		Data:     m.Config.Data,
-		Store:    m.Config.Store,
-		Settings: m.eventSettings,
-		Open:     m.svc.Open,
-		Vault:    sealfile.Vault{Sealer: m.Cred.Sealer},
-		Age:      m.Clock.SpanAge,
-		Logger:   m.svc.Logger,
+		Data:      m.Config.Data,
+		Store:     m.Config.Store,
+		Settings:  m.eventSettings,
+		Retention: func() config.Store { return m.ConfigInForce().Store },
+		Open:      m.svc.Open,
+		Vault:     sealfile.Vault{Sealer: m.Cred.Sealer},
+		Age:       m.Clock.SpanAge,
+		Logger:    m.svc.Logger,
 	}
 	// A node that is embedded in another program has no engine, and so no store of its own.
 	if len(m.Engine) == 0 && m.Config.Store.URL == "" {
@@ -173,7 +175,7 @@ func (m *Module) contents(w *backup.Writer) (any, error) {
 
 // backupPlan returns the schedule and destination of automatic backups, from the current configuration.
 func (m *Module) backupPlan() backup.Plan {
-	c := m.Live.Load().Backup
+	c := m.ConfigInForce().Backup
 	plan := backup.Plan{Every: c.Every, Dir: c.Dir}
 	// The setting backup.parent applies only to a site of one node. The parent site then stores the backups, unless a
 	// directory is configured. A link of files carries no backups.

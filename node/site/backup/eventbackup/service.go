@@ -62,13 +62,14 @@ type Settings struct {
 
 // Service copies the events of one node to the destination of its scheduled backups.
 type Service struct {
-	Data     string // the node's data directory
-	Store    config.Store
-	Settings func() Settings
-	Open     func(context.Context) (net.Conn, error) // opens a stream to the parent
-	Vault    sealfile.Vault
-	Age      func(first, last time.Time) time.Duration // as clockguard.Guard.SpanAge
-	Logger   *slog.Logger
+	Data      string // the node's data directory
+	Store     config.Store
+	Retention func() config.Store // gives the periods in force, which a site above may change
+	Settings  func() Settings
+	Open      func(context.Context) (net.Conn, error) // opens a stream to the parent
+	Vault     sealfile.Vault
+	Age       func(first, last time.Time) time.Duration // as clockguard.Guard.SpanAge
+	Logger    *slog.Logger
 
 	copyMu sync.Mutex // held during a copy
 
@@ -248,11 +249,12 @@ func (s *Service) removeExpiredDays(to maintenance.Destination) error {
 	if err != nil {
 		return err
 	}
+	retention := s.Retention()
 	for store := range stores {
 		if !storeName.MatchString(store) {
 			continue
 		}
-		for class, retentionDays := range map[string]int{classLogs: s.Store.LogDays, classTraffic: s.Store.EventDays} {
+		for class, retentionDays := range map[string]int{classLogs: retention.LogDays, classTraffic: retention.EventDays} {
 			days, err := to.List(filepath.Join(store, class))
 			for name := range days {
 				if s.hasExpired(name, retentionDays) {

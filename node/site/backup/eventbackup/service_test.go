@@ -53,12 +53,13 @@ func newCounty(t *testing.T) *county {
 	c.city = &backup.Store{Dir: t.TempDir(), Quota: func() int64 { return c.quota }}
 	c.city.Handlers = map[string]backup.Handler{backup.KindEvents: NewHandler(c.city)}
 	c.Service = &Service{
-		Data:     t.TempDir(),
-		Store:    config.Default().Store,
-		Settings: func() Settings { return c.settings },
-		Vault:    sealfile.Vault{Sealer: sealer},
-		Age:      func(_, last time.Time) time.Duration { return time.Since(last) },
-		Logger:   slog.New(slog.DiscardHandler),
+		Data:      t.TempDir(),
+		Store:     config.Default().Store,
+		Settings:  func() Settings { return c.settings },
+		Retention: func() config.Store { return c.Store },
+		Vault:     sealfile.Vault{Sealer: sealer},
+		Age:       func(_, last time.Time) time.Duration { return time.Since(last) },
+		Logger:    slog.New(slog.DiscardHandler),
 		Open: func(ctx context.Context) (net.Conn, error) {
 			near, far := net.Pipe()
 			go func() { _ = c.city.Serve(ctx, far, identity.Peer{Site: "440106"}) }() // the county hears of an error

@@ -118,7 +118,7 @@ func linesOnlyIn(kind, a, b string) iter.Seq2[line, uint32] {
 // changed rule is recognized by its sid.
 func compare(kind, before, after string) api.PolicyChanges {
 	out := api.PolicyChanges{
-		Title:         title(kind, after),
+		Title:         policy.HideSecrets(kind, title(kind, after)),
 		EntriesBefore: countEntries(kind, before),
 		After:         countEntries(kind, after),
 		Changes:       []api.PolicyChange{},
@@ -127,6 +127,8 @@ func compare(kind, before, after string) api.PolicyChanges {
 	addChange := func(c api.PolicyChange, count *int) {
 		*count++
 		if len(out.Changes) < changesMax {
+			c.Old = policy.HideSecrets(kind, c.Old)
+			c.New = policy.HideSecrets(kind, c.New)
 			out.Changes = append(out.Changes, c)
 		}
 	}

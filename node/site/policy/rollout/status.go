@@ -135,6 +135,11 @@ func (svc *Service) Policy(issuer, kind, name string) (out api.Policy, err error
 		out = PolicyOf(history.Newest())
 		out.Body, err = svc.Store.Body(history.Versions[0])
 	}
+	if err == nil && out.Kind == policy.KindSettings {
+		var text string
+		text, err = policy.Text(out.Body)
+		out.Body = []byte(policy.HideSecrets(out.Kind, text))
+	}
 	return out, err
 }
 

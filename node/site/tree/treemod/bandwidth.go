@@ -65,7 +65,8 @@ func uplinkLimitCommand() command.Command {
 		Name:    "uplink limit",
 		Args:    "MBITS|off [--json]",
 		Summary: "limit the bandwidth that records use on the link to the parent, at once",
-		Help: `The limit is at least 0.064. It lasts until the site's leader restarts; then the configuration applies (governor.link, governor.upward).
+		Help: `The limit is at least 0.064. It lasts until the site's leader restarts; then the configuration applies
+(governor.link, governor.upward).
 
     fengsui uplink limit 2.5` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {

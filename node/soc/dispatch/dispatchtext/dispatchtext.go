@@ -200,6 +200,9 @@ func (p Printer) Channels(list []notify.ChannelStatus) string {
 		if s.Channel.Proxy != "" {
 			address = p.Sprintf("%s through the proxy %s", address, s.Channel.Proxy)
 		}
+		if s.Policy != "" {
+			address += " (" + s.Policy + ")"
+		}
 		t.Row(s.Channel.ID, terminal.Word(s.Channel.Kind), address,
 			terminal.Word(fmt.Sprint(!s.Channel.Off)), s.Accepted, s.Waiting, s.Failed, s.Error)
 	}

@@ -80,7 +80,8 @@ const columns = computed(() => [
         <td class="number">
           <span class="inline">
             <button class="button small" @click="testedChannelId = c.id!">{{ t('channels.test') }}</button>
-            <button class="button small" @click="editing = c">{{ t('editing.edit') }}</button>
+            <span v-if="s.policy" class="tag" :title="s.policy">{{ t('channels.from_above') }}</span>
+            <button v-else class="button small" @click="editing = c">{{ t('editing.edit') }}</button>
           </span>
         </td>
       </DataTable>

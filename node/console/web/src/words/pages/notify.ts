@@ -111,6 +111,7 @@ export default {
     },
   },
   channels: {
+    from_above: ['上级下发', 'Set from above'],
     title: ['通道', 'Channels'],
     last_24_hours: ['数字是近 24 小时的', 'last 24 hours'],
     add: ['新增通道', 'Add channel'],

@@ -1,0 +1,62 @@
+package remotemgmt
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"path/filepath"
+	"slices"
+
+	"fengsui/node/config"
+)
+
+func parseRetention(args []string) (config.IssuedKeys, error) {
+	issued, err := parseKeys(args, map[string]string{
+		"history": "history.days", "events": "store.events", "logs": "store.logs", "alerts": "store.alerts",
+	})
+	if err != nil {
+		return nil, err
+	}
+	least := config.Default()
+	wanted, _ := least.WithIssued(issued)
+	if min(wanted.History.Days-least.History.Days, wanted.Store.EventDays-least.Store.EventDays,
+		wanted.Store.LogDays-least.Store.LogDays, wanted.Store.AlertDays-least.Store.AlertDays) < 0 {
+		return nil, fmt.Errorf("retention from above is at least the default: history=%d events=%d logs=%d alerts=%d",
+			least.History.Days, least.Store.EventDays, least.Store.LogDays, least.Store.AlertDays)
+	}
+	return issued, nil
+}
+
+func parseBackup(args []string) (config.IssuedKeys, error) {
+	paths := map[string]string{}
+	for _, key := range []string{"every", "dir", "parent", "quota", "events", "shared_disk"} {
+		paths[key] = "backup." + key
+	}
+	issued, err := parseKeys(args, paths)
+	if err != nil {
+		return nil, err
+	}
+	if dir := issued["backup.dir"]; dir != "" {
+		if !filepath.IsAbs(dir) {
+			return nil, errors.New("the directory for backups must be an absolute path")
+		}
+		issued["backup.dir"] = filepath.Clean(dir)
+	}
+	return issued, nil
+}
+
+// parseKeys reads KEY=VALUE pairs. paths gives the path in the configuration of each key that is allowed.
+func parseKeys(args []string, paths map[string]string) (config.IssuedKeys, error) {
+	values, err := parsePairs(args)
+	if err != nil {
+		return nil, err
+	}
+	issued := config.IssuedKeys{}
+	for _, key := range slices.Sorted(maps.Keys(values)) {
+		if paths[key] == "" {
+			return nil, errUnknownKey(key, maps.Keys(paths))
+		}
+		issued[paths[key]] = values.Text(key)
+	}
+	return issued, issued.Check()
+}

@@ -1,0 +1,11 @@
+package module
+
+import "fengsui/node/config"
+
+// ConfigInForce returns the current configuration, with the retention and the backups that the sites above have set.
+func (h *Host) ConfigInForce() *config.Config {
+	if h.ConfigWithPolicies == nil {
+		return h.Live.Load()
+	}
+	return h.ConfigWithPolicies()
+}
