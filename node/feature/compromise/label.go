@@ -43,6 +43,37 @@ func (svc *Service) IdentifyHosts(g *triage.Group) (attacker, victim KnownHost, 
 	return attacker, victim, err
 }
 
+// FindOwnHost returns the site's own host in an alert group, if it has a verdict. The verdict on a host behind a relay
+// does not count, because the group names only the relay.
+func (svc *Service) FindOwnHost(g *triage.Group) (found Host, isListed bool, err error) {
+	views, err := svc.cfg.Directories()
+	if err != nil {
+		return Host{}, false, err
+	}
+	partyOf := svc.victimOf
+	if g.Attacker != g.Victim && g.Attacker != "" && g.OwnHost() == g.Attacker {
+		partyOf = svc.attackerOf
+	}
+	err = svc.read(func(ix *index) {
+		p, ok := partyOf(g)
+		if !ok || p.behindRelay {
+			return
+		}
+		if h := svc.findListedHost(ix, g, p); h != nil && svc.isVisible(h, "") {
+			found = svc.describe(h, views)
+			isListed = true
+		}
+	})
+	return found, isListed, err
+}
+
+func (svc *Service) findListedHost(ix *index, g *triage.Group, p party) *host {
+	if e := ix.entries[p.id(g.Origin)]; e != nil {
+		return e.host
+	}
+	return ix.hosts[hostKey{g.Origin, svc.identify(g.Origin, p)}]
+}
+
 func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views directories) KnownHost {
 	named := KnownHost{Name: p.subject.Name}
 	if p.subject.Address.IsValid() {
@@ -51,10 +82,7 @@ func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views dire
 	if p.behindRelay {
 		return named
 	}
-	listed := ix.hosts[hostKey{g.Origin, svc.identify(g.Origin, p)}]
-	if e := ix.entries[p.id(g.Origin)]; e != nil {
-		listed = e.host
-	}
+	listed := svc.findListedHost(ix, g, p)
 	var found Host
 	switch {
 	case listed != nil:

@@ -166,3 +166,16 @@ func TestScheduledReportOutlastsItsLeader(t *testing.T) {
 		})
 	})
 }
+
+func TestAnIncidentKnowsTheVerdictOnItsHost(t *testing.T) {
+	bubble(t, func(s *sim) {
+		county := s.add("440106", "n1", "")
+		operator := county.operatorDesk()
+		operator.openIncidentOn("10.1.0.1")
+		var got cases.Proposal
+		operator.call("", "POST /cases/proposal", cases.ProposalRequest{Groups: []string{string(county.listHosts()[0].Group)}}, &got)
+		if !got.Timeline[0].HostCompromised {
+			s.t.Errorf("got the step %+v, want a compromised host", got.Timeline[0])
+		}
+	})
+}

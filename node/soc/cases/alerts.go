@@ -20,6 +20,7 @@ import (
 func (e *Engine) hopsOfGroups(
 	ctx context.Context, root identity.Site, groups []string,
 ) (hops []Hop, firstSite identity.Site, err error) {
+	waysIn := map[string]string{} // by site and host, because each is costly to find
 	for _, id := range groups {
 		hop, site, err := e.Alerts(ctx, id)
 		if err != nil {
@@ -39,6 +40,14 @@ func (e *Engine) hopsOfGroups(
 		hop.Description = e.Mask(hop.Description)
 		hop.Activity = describeActivity(hop).predicate.ZH
 		hop.Proves = hop.Evidence.Strength
+		host := site.String() + "/" + hop.OwnAddress
+		if _, isKnown := waysIn[host]; !isKnown && hop.Evidence.FindWayIn != nil {
+			waysIn[host], err = hop.Evidence.FindWayIn(ctx)
+			if err != nil {
+				return nil, "", err
+			}
+		}
+		hop.WayIn = fmt.Sprintf("%.*s", maxWayInLength, e.Mask(waysIn[host]))
 		hops = append(hops, hop)
 		firstSite = cmp.Or(firstSite, site)
 	}
@@ -85,7 +94,7 @@ func (ch *change) addHops(hops []Hop) {
 const maxGroupAge = 24 * time.Hour
 
 // followAlerts records continuing attacks on the timelines of this site's open incidents. It adds an event each time
-// the alert count of a step has doubled.
+// the alert count of a step has doubled, or the verdict on its host has changed.
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(i *index) {
@@ -108,9 +117,12 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
-			current, _, hopsErr := e.hopsOfGroups(ctx, c.Site, []string{known.Group})
-			hasDoubled := hopsErr == nil && current[0].Count >= 2*max(1, known.Count)
-			if hasDoubled {
+			latest, _, alertsErr := e.Alerts(ctx, known.Group)
+			hasChanged := latest.Count >= 2*max(1, known.Count) || latest.HostCompromised != known.HostCompromised
+			if alertsErr != nil || !hasChanged {
+				continue
+			}
+			if current, _, hopsErr := e.hopsOfGroups(ctx, c.Site, []string{known.Group}); hopsErr == nil {
 				ch.addHops(current)
 			}
 		}
@@ -216,6 +228,7 @@ const (
 	maxHostsInAccount     = 10
 	maxActivitiesOfHost   = 3
 	maxAttackersInAccount = 3
+	maxWayInLength        = 120
 	maxQuotedLength       = 80 // characters of an alert's title, or of a step that a person has entered
 )
 
@@ -258,11 +271,20 @@ func (c *caseState) narrateHost(assets []AffectedAsset, host int, hops []Hop) st
 	}
 	text := hops[0].At.In(c.plan.Zone).Format(accountTimeLayout) + " 起，"
 	activities := listActivities(hops)
-	text += joinChinese(subject, activities[0])
+	gravest := slices.MinFunc(hops, compareGravity)
+	gravest.HostCompromised = slices.ContainsFunc(hops, func(h Hop) bool { return h.HostCompromised })
+	text += joinChinese(subject, gravest.prefixVerdict(Word{ZH: activities[0]}).ZH)
 	if len(activities) > 1 {
-		text += "，并" + strings.Join(activities[1:], "、")
+		text += "，并" + joinActivities(activities[1:])
 	}
 	text += "。"
+	wayIn := ""
+	for _, hop := range hops {
+		wayIn = cmp.Or(hop.WayIn, wayIn)
+	}
+	if wayIn != "" {
+		text += "入侵途径：" + wayIn + "。"
+	}
 	var attackers []string
 	for _, hop := range hops {
 		isOtherHost := hop.Source != "" && (host < 0 || findAsset(assets, hop.Source) != host)
@@ -270,14 +292,14 @@ func (c *caseState) narrateHost(assets []AffectedAsset, host int, hops []Hop) st
 			attackers = append(attackers, label)
 		}
 	}
-	if len(attackers) > 0 {
+	isAlreadyNamed := len(attackers) == 1 && slices.Contains(strings.Fields(wayIn), attackers[0])
+	if len(attackers) > 0 && !isAlreadyNamed {
 		names := strings.Join(attackers[:min(len(attackers), maxAttackersInAccount)], "、")
 		if len(attackers) > maxAttackersInAccount {
 			names = joinChinese(names, fmt.Sprintf("等 %d 个地址", len(attackers)))
 		}
 		text += joinChinese("攻击来自", names) + "。"
 	}
-	gravest := slices.MinFunc(hops, compareGravity)
 	if len(hops) == 1 {
 		return text + fmt.Sprintf("依据是告警“%.*s”。", maxQuotedLength, gravest.Description)
 	}
@@ -302,16 +324,55 @@ func listActivities(hops []Hop) (activities []string) {
 	for _, hop := range slices.SortedStableFunc(slices.Values(hops), compareGravity) {
 		// A hop that an earlier release has stored names no activity.
 		activity := cmp.Or(hop.Activity, "出现安全告警")
-		isCovered := slices.ContainsFunc(activities, func(known string) bool {
-			return strings.TrimPrefix(known, suspected) == strings.TrimPrefix(activity, suspected)
-		})
+		isCovered := slices.ContainsFunc(activities, func(known string) bool { return impliesActivity(known, activity) })
 		// That a host was broken into says nothing new after a graver activity.
 		isImplied := len(activities) > 0 && strings.HasSuffix(activity, threatActivities[evidence.Intrusion].predicate.ZH)
-		if !isCovered && !isImplied && len(activities) < maxActivitiesOfHost {
+		if isCovered || isImplied {
+			continue
+		}
+		vaguer := slices.IndexFunc(activities, func(known string) bool { return impliesActivity(activity, known) })
+		switch {
+		case vaguer < 0:
 			activities = append(activities, activity)
+		case strings.HasPrefix(activity, suspected) == strings.HasPrefix(activities[vaguer], suspected):
+			activities[vaguer] = activity
 		}
 	}
-	return activities
+	return activities[:min(len(activities), maxActivitiesOfHost)]
+}
+
+// attackedVerb begins the activities in which a host is attacked.
+const attackedVerb = "遭到"
+
+// impliesActivity reports whether one activity says all that the other does. It compares texts, because stored hops keep
+// nothing else.
+func impliesActivity(precise, vague string) bool {
+	precise = strings.TrimPrefix(precise, suspected)
+	vague = strings.TrimPrefix(vague, suspected)
+	switch vague {
+	case "遭到网络攻击":
+		return strings.HasPrefix(precise, attackedVerb) && precise != "遭到扫描探测"
+	case "遭到漏洞利用攻击":
+		return strings.HasPrefix(precise, attackedVerb) && strings.Contains(precise, "漏洞利用")
+	}
+	// The precise one may name a family after the verb, as in 感染 Covenant 远控木马.
+	for i := range vague {
+		if i > 0 && strings.HasPrefix(precise, vague[:i]) && strings.HasSuffix(precise[i:], vague[i:]) {
+			return true
+		}
+	}
+	return precise == vague
+}
+
+// joinActivities lists activities, and writes the verb only once for successive attacks.
+func joinActivities(activities []string) string {
+	parts := slices.Clone(activities)
+	for i := 1; i < len(parts); i++ {
+		if strings.HasPrefix(activities[i-1], attackedVerb) {
+			parts[i] = strings.TrimSpace(strings.TrimPrefix(parts[i], attackedVerb))
+		}
+	}
+	return strings.Join(parts, "、")
 }
 
 // listSteps returns one sentence for each hop, with its time, its ends and its alert.

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"context"
 	"fmt"
 	"regexp"
 	"strings"
@@ -81,6 +82,53 @@ func TestAnOfferInChineseTermsHasTheSameEffect(t *testing.T) {
 		}
 		if len(offers) < 5 {
 			t.Errorf("got %d offers, want at least 5", len(offers))
+		}
+	})
+}
+
+func TestTheAccountAgreesWithTheVerdictAndDoesNotRepeatItself(t *testing.T) {
+	const host = "10.0.0.9"
+	proving := func(kind evidence.Kind, family string, strength evidence.Strength) Hop {
+		return attackOn(host, "告警", proofOf(kind, family, strength))
+	}
+	attempt := func(title string) Hop { return attackOn(host, title, HopEvidence{Stage: correlate.Access}) }
+	phished := HostVerdict{Compromised: true, FindWayIn: func(context.Context) (string, error) { return "用户打开了文档", nil }}
+	beacon := proving(evidence.Beacon, "", evidence.Conclusive)
+	insideBeacon := beacon
+	insideBeacon.Source = "10.10.10.5"
+	inTree(t, func(t *testing.T, _, home *site) {
+		for want, hops := range map[string][]Hop{
+			"遭到漏洞利用入侵，并遭到跨站脚本攻击、SQL 注入攻击。": {
+				attempt("跨站脚本攻击"), attempt("目录穿越"), attempt("SQL 注入攻击"), proving(evidence.Exploit, "", evidence.Conclusive),
+			},
+			"感染 Covenant 远控木马。": {
+				proving(evidence.Trojan, "", evidence.Conclusive), proving(evidence.Trojan, "Covenant", evidence.Conclusive),
+			},
+			"被入侵。入侵途径：用户打开了文档。": {proving(evidence.Intrusion, "", evidence.Suspicious).WithVerdict(phished)},
+			"已失陷，疑似发生凭据窃取。":     {proving(evidence.CredentialTheft, "", evidence.Suspicious).WithVerdict(phished)},
+			"疑似持续回连外部地址。":       {beacon.WithVerdict(HostVerdict{FalsePositive: true})},
+			"持续回连内网地址。":         {insideBeacon},
+			"异常访问内网地址。":         {{Source: host, Target: "19.1.0.5", OwnAddress: host, Evidence: HopEvidence{Internal: true}}},
+		} {
+			groups := home.withAlerts(hops...)
+			if got := home.readAccount(home.incidentOf(groups)); !strings.Contains(got, host+" "+want) {
+				t.Errorf("the account is %q, want %q in it", got, want)
+			}
+		}
+	})
+}
+
+func TestTheFormFollowsALaterVerdict(t *testing.T) {
+	hop := attackOn("10.0.0.9", "告警", proofOf(evidence.Intrusion, "", evidence.Suspicious))
+	inTree(t, func(t *testing.T, _, home *site) {
+		number := home.incidentOf(home.withAlerts(hop))
+		home.withAlerts(hop.WithVerdict(HostVerdict{Compromised: true}))
+		if err := home.followAlerts(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		got := fmt.Sprint(home.readAccount(number), must(home.Suggest(t.Context(), officer, number)).Forms)
+		if strings.Contains(got, suspected) || !strings.Contains(got, "已有主机失陷") {
+			t.Errorf("the form has %q, want a compromised host and no suspicion", got)
 		}
 	})
 }

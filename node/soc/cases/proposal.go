@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -103,6 +104,48 @@ type HopEvidence struct {
 	Isolated   bool   // the isolation of the victim is ordered
 	// Measure returns facts for grading that a monitor has measured, such as the length of an outage. It may be nil.
 	Measure func() map[string]string
+
+	Internal bool // both ends belong to the site
+	// FindWayIn returns how the intruder came into the hop's own host, in Chinese, or "". It may be nil.
+	FindWayIn func(context.Context) (string, error)
+}
+
+// HostVerdict is the verdict of the list of hosts on the site's own host in a hop.
+type HostVerdict struct {
+	Compromised, FalsePositive bool
+	FindWayIn                  func(context.Context) (string, error) // as in HopEvidence
+}
+
+// WithVerdict returns a hop that does not contradict the verdict on its own host.
+func (h Hop) WithVerdict(v HostVerdict) Hop {
+	h.HostCompromised = v.Compromised
+	h.Evidence.FindWayIn = v.FindWayIn
+	switch {
+	case v.FalsePositive && h.Evidence.Strength == evidence.Conclusive:
+		h.Evidence.Strength = evidence.Suspicious
+	// The verdict proves an intrusion, but not each particular activity.
+	case v.Compromised && h.Evidence.Strength == evidence.Suspicious && h.Evidence.Threat.Kind == evidence.Intrusion:
+		h.Evidence.Strength = evidence.Conclusive
+	}
+	return h
+}
+
+// hasInsidePeer reports whether the other end of the hop is in the site's network, or has a private address.
+func (h Hop) hasInsidePeer() bool {
+	peer := h.Source
+	if h.OwnAddress == h.Source {
+		peer = h.Target
+	}
+	address, _ := netip.ParseAddr(peer) // a name gives the zero address, which is not private
+	return h.Evidence.Internal || address.IsPrivate()
+}
+
+// prefixVerdict puts the verdict on the hop's host before a predicate that does not imply it.
+func (h Hop) prefixVerdict(predicate Word) Word {
+	if !h.HostCompromised || h.Proves == evidence.Conclusive {
+		return predicate
+	}
+	return Word{"已失陷，" + predicate.ZH, "is compromised, and " + predicate.EN}
 }
 
 // Propose returns the title, class, assets and timeline that an incident about some alert groups would get.
@@ -133,7 +176,7 @@ func (e *Engine) proposeIncident(site identity.Site, hops []Hop, focus string) P
 	p := e.Plans.InForce().Plan
 	return Proposal{
 		Facts:    assetFacts(p, e.Directory.Asset(site, address)),
-		Title:    composeTitle(assets, lead, activity.predicate),
+		Title:    composeTitle(assets, lead, lead.prefixVerdict(activity.predicate)),
 		Class:    findClass(p, activity.class),
 		Address:  address,
 		Occurred: timeutil.Earlier(hops[0].At, time.Now()),
@@ -156,6 +199,7 @@ func compareSignificance(a, b Hop, focus string) int {
 	return cmp.Or(
 		prefer(func(h Hop) bool { return h.OwnAddress == focus }),
 		prefer(func(h Hop) bool { return h.Evidence.Strength == evidence.Conclusive }),
+		prefer(func(h Hop) bool { return h.HostCompromised }),
 		prefer(func(h Hop) bool { return h.Evidence.Strength == evidence.Suspicious }),
 		prefer(Hop.hasSucceeded),
 		cmp.Compare(a.Evidence.Threat.Kind.Rank(), b.Evidence.Threat.Kind.Rank()),
@@ -280,6 +324,9 @@ func describeActivity(hop Hop) activity {
 	if !isKnown || hop.Evidence.Strength == evidence.None {
 		return describeAttempt(hop)
 	}
+	if hop.Evidence.Threat.Kind == evidence.Beacon && hop.hasInsidePeer() {
+		found.predicate = Word{"持续回连内网地址", "keeps calling an inside address"}
+	}
 	name := hop.Evidence.Threat.Name()
 	if before, after, hasName := strings.Cut(found.predicate.ZH, "%s"); hasName {
 		found.predicate.ZH = joinChinese(before, name.ZH) + after
@@ -300,6 +347,8 @@ func describeAttempt(hop Hop) activity {
 	behaviour := alertkind.OfBehaviour(stage, hop.Evidence.Techniques)
 	var found activity
 	switch {
+	case hop.OwnAddress == hop.Source && hop.Source != hop.Target && hop.hasInsidePeer():
+		return activity{Word{"异常访问内网地址", "made unusual connections to an inside address"}, "abnormal access"}
 	case hop.OwnAddress == hop.Source && hop.Source != hop.Target:
 		return activity{Word{"出现异常外联", "made unusual outbound connections"}, "abnormal access"}
 	case hop.Source == "" && behaviour != "" && stage != correlate.Access:
@@ -457,6 +506,7 @@ func (e *Engine) refreshEvidence(ctx context.Context, hops []Hop) ([]Hop, error)
 			return nil, err
 		}
 		hops[i].Evidence = current.Evidence
+		hops[i].HostCompromised = current.HostCompromised
 		hops[i].Outcome = current.Outcome
 	}
 	return hops, nil
@@ -565,6 +615,8 @@ func (c *caseState) describeHarm(hops []Hop) string {
 	hasNotFailed := func(h Hop) bool { return h.Outcome != "failed" }
 	showsCompromise := func(h Hop) bool { return h.Evidence.Strength != "" || h.hasSucceeded() }
 	switch {
+	case slices.ContainsFunc(hops, func(h Hop) bool { return h.HostCompromised }):
+		harm = "已有主机失陷，具体危害正在核实"
 	case slices.ContainsFunc(hops, showsCompromise):
 		harm = "告警显示有主机可能已被攻陷，具体危害正在核实"
 	case len(hops) > 0 && !slices.ContainsFunc(hops, hasNotFailed):

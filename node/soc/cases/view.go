@@ -297,6 +297,10 @@ type Hop struct {
 	// Activity and Proves keep what Evidence showed when the hop was added, because its alerts expire.
 	Activity string            `json:"activity,omitempty" doc:"what happened to the site's own host, in Chinese"`
 	Proves   evidence.Strength `json:"proves,omitempty" enum:"suspicious,conclusive" doc:"that this host is compromised"`
+
+	// HostCompromised and WayIn keep the verdict on the site's own host, which rests on all of its alerts.
+	HostCompromised bool   `json:"host_compromised,omitempty" doc:"the list of hosts shows this host as compromised"`
+	WayIn           string `json:"way_in,omitempty" doc:"how the intruder came in, in Chinese"`
 }
 
 // Task is a step of a procedure, a duty from the plan, or a task that a user has added.

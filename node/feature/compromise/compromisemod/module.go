@@ -62,6 +62,7 @@ func New(
 	}
 	blocks.Hooks.OnOrderChange = m.noteInIncident
 	cases.Hooks.IdentifyHosts = m.IdentifyHosts
+	cases.Hooks.FindVerdict = m.findVerdict
 	triage.Hooks.EachCompromised = func(visit func(identity.Site, netip.Addr, string)) error {
 		return m.Service.EachCompromised("", visit)
 	}

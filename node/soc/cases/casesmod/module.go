@@ -46,6 +46,8 @@ type Module struct {
 type Hooks struct {
 	// compromisemod sets IdentifyHosts. A result is zero if that party is not a host of the group's site.
 	IdentifyHosts func(*triage.Group) (attacker, victim cases.Host, err error)
+	// compromisemod sets FindVerdict, which returns the verdict on the site's own host in a group.
+	FindVerdict func(*triage.Group) (cases.HostVerdict, error)
 }
 
 // New returns the module, not yet open.

@@ -174,8 +174,12 @@ func (m *Module) hopOf(ctx context.Context, group string) (cases.Hop, identity.S
 	if err := m.triage.Service.NoteOrders(&g); err != nil {
 		return cases.Hop{}, "", err
 	}
+	verdict, err := m.Hooks.FindVerdict(&g)
+	if err != nil {
+		return cases.Hop{}, "", err
+	}
 	attacker, victim, err := m.Hooks.IdentifyHosts(&g)
-	hop := asHop(g).WithHosts(attacker, victim)
+	hop := asHop(g).WithHosts(attacker, victim).WithVerdict(verdict)
 	if m.measureFacts != nil {
 		hop.Evidence.Measure = func() map[string]string { return m.measureFacts(g.Entity, g.First) }
 	}
@@ -255,6 +259,7 @@ func evidenceOf(g *triage.Group) cases.HopEvidence {
 		Strength:   strength,
 		Stage:      g.Stage,
 		Techniques: g.Techniques,
+		Internal:   g.AttackerInside && g.VictimInside || !g.Known() && g.SourceInside && g.TargetInside,
 		Blocked:    g.BlockedAddress,
 		Isolated:   !g.IsolatedUntil.IsZero(),
 	}
