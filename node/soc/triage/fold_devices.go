@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/evidence"
 )
 
 // A row is one group of alerts with its status. The alert list folds rows that show the same act of an attacker into
@@ -47,14 +48,20 @@ func (r row) isDeviceReport() bool {
 	return r.group.Detector == alert.Device && r.group.Attacker != "" && r.group.Victim != ""
 }
 
+// mayJoinLine reports whether the row may join another line of its attacker and victim. Besides a device's report, that
+// is a row that names a vulnerability, because each step of one exploit may have a detection of its own.
+func (r row) mayJoinLine() bool {
+	return r.isDeviceReport() || r.group.CVEs != "" && r.group.Attacker != "" && r.group.Victim != ""
+}
+
 // foldLines yields all rows as the lines that the list displays. First, foldRequests folds the rows that come from the
 // same network request. A security device's row then joins the line that shows the same act, whether that line comes
-// from our own detectors or from another device.
+// from our own detectors or from another device. Our own lines about the same vulnerability join likewise.
 func foldLines(rows []row) iter.Seq[[]row] {
-	// linesByKey has a key for each pair that a device has reported. Only their lines need to be kept in memory.
+	// linesByKey has a key for each pair with a row that may join. Only their lines need to be kept in memory.
 	linesByKey := map[foldKey][][]row{}
 	for _, r := range rows {
-		if r.isDeviceReport() {
+		if r.mayJoinLine() {
 			linesByKey[r.foldKey()] = nil
 		}
 	}
@@ -80,7 +87,7 @@ func foldLines(rows []row) iter.Seq[[]row] {
 	}
 }
 
-// foldReports takes the lines of one attacker and victim, and merges each device's line into the most similar other
+// foldReports takes the lines of one attacker and victim, and merges each that may join into the most similar other
 // line that shows the same act, if there is one.
 func foldReports(lines [][]row) (folded [][]row) {
 	// Our own lines come first. The order is fixed, so that all pages of a list fold alike.
@@ -95,8 +102,8 @@ func foldReports(lines [][]row) (folded [][]row) {
 	})
 	for _, line := range lines {
 		best := -1
-		if line[0].isDeviceReport() {
-			best = findSameAct(folded[:min(len(folded), maxLinesCompared)], line[0].group)
+		if i := slices.IndexFunc(line, row.mayJoinLine); i >= 0 {
+			best = findSameAct(folded[:min(len(folded), maxLinesCompared)], line[i].group, len(line))
 		}
 		if best < 0 {
 			folded = append(folded, line)
@@ -105,16 +112,26 @@ func foldReports(lines [][]row) (folded [][]row) {
 		// The line may share its array with other rows, so it is copied. The most severe row (the lowest Level) comes
 		// first. On a tie our own row stays first, because it has the packets.
 		folded[best] = slices.Concat(folded[best], line)
-		slices.SortStableFunc(folded[best], func(a, b row) int { return cmp.Compare(a.group.Level, b.group.Level) })
+		slices.SortStableFunc(folded[best], func(a, b row) int {
+			return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), cmp.Compare(a.rankEvidence(), b.rankEvidence()))
+		})
 	}
 	return folded
 }
 
-// findSameAct returns the index of the line that is most like a device's report, or -1 if none shows the same act.
-func findSameAct(lines [][]row, report *Group) int {
+// rankEvidence is lower for a row of our own that proves a compromise than for any other.
+func (r row) rankEvidence() int {
+	if r.group.Proves == evidence.Conclusive && !r.isDeviceReport() {
+		return 0
+	}
+	return 1
+}
+
+// findSameAct returns the index of the line that is most like a group and can take more rows, or -1 if there is none.
+func findSameAct(lines [][]row, report *Group, addedRows int) int {
 	best, bestLikeness := -1, differentActs
 	for i, line := range lines {
-		if len(line) >= maxFoldedRows {
+		if len(line)+addedRows > maxFoldedRows {
 			continue
 		}
 		for _, r := range line {
@@ -126,10 +143,14 @@ func findSameAct(lines [][]row, report *Group) int {
 	return best
 }
 
-// likenessOf compares a device's report with another group of the same attacker and victim.
+// likenessOf compares a group that may join a line with another of the same attacker and victim.
 func likenessOf(report, other *Group) likeness {
 	isClose := report.First.Sub(other.Last) <= maxReportLag && other.First.Sub(report.Last) <= maxReportLag
 	switch {
+	case report.Detector != alert.Device:
+		if isClose && shareWord(report.CVEs, other.CVEs) {
+			return sameVulnerability
+		}
 	// ReportedBy names the security device. Two groups from the same device count as separate acts.
 	case !isClose, other.ReportedBy == report.ReportedBy:
 		return differentActs

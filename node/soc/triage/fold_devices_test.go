@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/evidence"
 )
 
 // finding returns a high group of the intruder against the web server. device is "" for one of our own.
@@ -76,4 +77,31 @@ func foldedRules(t *testing.T, o *office, f Filter) string {
 	lines := strings.Fields(rulesOf(must(o.Search(t.Context(), chen, Query{Filter: f, Fold: true}))))
 	slices.Sort(lines)
 	return strings.Join(lines, " ")
+}
+
+func TestTheStepsOfOneExploitShareARow(t *testing.T) {
+	o := newOffice(t)
+	began := time.Now().Add(-time.Hour)
+	for i, rule := range []string{"zeros", "repeats", "accepted", "succeeded", "emptied", "set", "other", "elsewhere", "later"} {
+		g := finding(rule, "", began.Add(time.Duration(i)*time.Second))
+		g.CVEs = "CVE-2020-1472"
+		switch rule {
+		case "repeats", "set":
+			g.Detector = "scenario"
+		case "succeeded":
+			g.Source, g.Target = g.Target, g.Source
+			g.Proves = evidence.Conclusive
+		case "other":
+			g.CVEs = "CVE-2021-1675"
+		case "elsewhere":
+			g.Victim = database
+		case "later":
+			g.First = began.Add(20 * time.Minute)
+			g.Last = g.First
+		}
+		o.alerts = append(o.alerts, g)
+	}
+	if got, want := foldedRules(t, o, Filter{}), "elsewhere later other succeeded+set+emptied+accepted+repeats+zeros"; got != want {
+		t.Errorf("got the rows %q, want %q", got, want)
+	}
 }

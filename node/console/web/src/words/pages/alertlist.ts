@@ -7,11 +7,11 @@ export default {
     total: ['{0} 组，归并为 {1} 行', '{0} groups in {1} rows'],
     more_rules: ['另 {n} 条规则', 'and 1 more rule | and {n} more rules'],
     same_request: [
-      '同一请求另有 {n} 组告警，此处的操作一并生效。',
-      'The same request raised {n} more. Actions here also apply to them.',
+      '同一次攻击另有 {n} 组告警，此处的操作一并生效。',
+      'The same attack raised {n} more. Actions here also apply to them.',
     ],
-    merge_by_request: ['合并同一请求的告警', 'One row per request'],
-    toggle_request_alerts: ['展开或收起同一请求的告警', 'Expand or collapse alerts from the same request'],
+    merge_by_request: ['合并同一次攻击的告警', 'One row per attack'],
+    toggle_request_alerts: ['展开或收起同一次攻击的告警', 'Expand or collapse alerts from the same attack'],
     load_more: ['加载更多（已显示 {n} 行，共 {all} 行）', 'Load more ({n} of {all})'],
     filter_help: [
       '筛选范围是所选时段内的告警名称、规则号、资产名称、IP、IP:端口和网段。URL 等其他条件请用“检索”。',
