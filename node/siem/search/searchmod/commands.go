@@ -257,6 +257,12 @@ func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryRes
 		t = terminal.NewTable("time", "site", "kind", "event…")
 		for _, e := range result.Events {
 			at, err := time.Parse(time.RFC3339Nano, e["@timestamp"])
+			// A log that is older than the retention period is stored under the time at which it was read.
+			logged, loggedErr := time.Parse(time.RFC3339Nano, e["fengsui.time.claimed"])
+			isLog := request.Store == "logs" || e[search.StoreField] == "logs"
+			if isLog && loggedErr == nil && logged.Before(at) {
+				at = logged
+			}
 			shown := "-"
 			if err == nil {
 				shown = at.In(zone).Format("2006-01-02 15:04:05.000")

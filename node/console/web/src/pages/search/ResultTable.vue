@@ -6,6 +6,7 @@ import RowDetails from './RowDetails.vue'
 import ValueButton from './ValueButton.vue'
 import { chooseCellFormat, isLongField } from './cells'
 import { useExplorer } from './explorer'
+import { findLoggedTime } from './rows'
 import type { SearchState } from './search'
 import { formatValue, hasValue, maskEncrypted } from './values'
 import { isPhone } from '../../frame/phone'
@@ -98,10 +99,13 @@ useKeys([
               :id="r.id"
               class="second"
               :aria-expanded="openRowId === r.id"
-              :title="`${toBeijingTime(r.fields['@timestamp'] ?? '')}+08:00`"
+              :title="`${toBeijingTime(findLoggedTime(r) ?? r.fields['@timestamp'] ?? '')}+08:00`"
             >
-              {{ formatTime(r.fields['@timestamp'] ?? '', true) }}
+              {{ formatTime(findLoggedTime(r) ?? r.fields['@timestamp'] ?? '', true) }}
             </button>
+            <p v-if="findLoggedTime(r)" class="note">
+              {{ t('search.read_at', { at: formatTime(r.fields['@timestamp']!) }) }}
+            </p>
           </td>
           <td v-for="c in columns" :key="c" class="cell" :data-field="c">
             <!-- The keyboard reaches the same menus in the row's details, so that Tab moves from row to row. -->

@@ -87,3 +87,10 @@ export const toResultRows = (r: Schemas['QueryResult']): ResultRow[] => [
   ...r.rows.map(alertToRow),
   ...(r.events ?? []).map(eventToRow),
 ]
+
+/** Returns the own time of a log that was too old for the store, and is filed under the time at which it was read. */
+export function findLoggedTime({ store, fields }: ResultRow): string | undefined {
+  const logged = fields['fengsui.time.claimed'] ?? ''
+  const isEarlier = /^\d{4}-\d\d-\d\dT/.test(logged) && Date.parse(logged) < Date.parse(fields['@timestamp'] ?? '')
+  return store === 'logs' && isEarlier ? logged : undefined
+}

@@ -56,6 +56,7 @@ export default {
       time: ['时间', 'Time'],
       summary: ['摘要', 'Summary'],
     },
+    read_at: ['{at} 读入', 'read {at}'],
     showing_latest: ['已显示最新的 {n} 条', 'Showing the latest {n}'],
     load_older: ['加载更早记录', 'Load older'],
     showing_first: ['仅显示前 {n} 行', 'Showing the first {n} rows'],
