@@ -11,6 +11,7 @@ import LandMap from './situation/LandMap.vue'
 import LatestHosts from './situation/LatestHosts.vue'
 import Ranking from './situation/Ranking.vue'
 import SiteTopology from './situation/SiteTopology.vue'
+import SitesBelow from './situation/SitesBelow.vue'
 import UnlocatedNotice from './situation/UnlocatedNotice.vue'
 import { useOpenIncidents, useSituation } from './situation/situation'
 import { sum } from '../alert-stats'
@@ -135,7 +136,8 @@ const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now
           />
           <div v-else-if="situation.land === null" class="own">
             <PostureRadar v-if="posture" :posture />
-            <SiteTopology v-if="situation.own" />
+            <SitesBelow v-if="situation.hasSitesBelow" :site="situation.site" />
+            <SiteTopology v-else-if="situation.own" />
             <GroupTrend v-if="hasRight('alerts')" class="trend" :groups="situation.groups" :height="64" />
           </div>
         </div>

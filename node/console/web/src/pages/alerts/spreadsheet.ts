@@ -2,6 +2,10 @@ import { formatOutcome, formatTriageState, groupTitle, type Group } from './grou
 import { nameOf } from '../../tree'
 import { i18n } from '../../words'
 import { toBeijingTime } from '../../words/format'
+import { entityOf } from '../../words/node'
+
+/** Returns the host whose log raised the group. Older groups name it only in their subject. */
+const findLoggingHost = (g: Group) => g.host || /(?:^|, )host(?:\.name)?:([^,]+)/.exec(g.entity ?? '')?.[1]
 
 // New columns go at the end, because spreadsheets refer to columns by position.
 const cells: Record<string, (g: Group) => unknown> = {
@@ -10,7 +14,7 @@ const cells: Record<string, (g: Group) => unknown> = {
   what: groupTitle,
   source: (g) => g.source,
   target: (g) => g.target,
-  asset: (g) => g.asset,
+  asset: (g) => g.asset || findLoggingHost(g),
   site: (g) => nameOf(g.origin),
   state: formatTriageState,
   count: (g) => g.count,
@@ -21,6 +25,9 @@ const cells: Record<string, (g: Group) => unknown> = {
   source_port: (g) => g.source_port,
   port: (g) => g.port,
   id: (g) => g.id,
+  host: findLoggingHost,
+  account: (g) => g.account,
+  entity: (g) => entityOf(g.entity),
 }
 
 /** Returns a row of headings, followed by one row for each group of related alerts. */

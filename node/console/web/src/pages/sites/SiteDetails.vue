@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { removeNodeDecision, type SiteDecision } from './decisions'
+import { describeReason, removeNodeDecision, type SiteDecision } from './decisions'
 import type { Schemas } from '../../api/client'
 import SideSection from '../../parts/SideSection.vue'
 import { hasRight } from '../../session'
@@ -74,8 +74,7 @@ const recentEvents = computed(() => {
   const decidedSites = register.filter((s) => s.state !== 'pending' && (isThisSite.value || s.site === site.site))
   const decisionEvents = decidedSites.map((s) => {
     const decision = t(`sites.event.${s.state}`, { name: s.name || s.site })
-    const reason = s.state === 'moved' ? '' : (s.reason ?? '')
-    return { at: s.decided, text: `${decision} ${reason}` }
+    return { at: s.decided, text: `${decision} ${describeReason(s)}` }
   })
   return [...linkEvents, ...decisionEvents].sort((a, b) => Date.parse(b.at) - Date.parse(a.at)).slice(0, 8)
 })

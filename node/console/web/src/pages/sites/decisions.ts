@@ -4,6 +4,7 @@ import { reconciliationOf, allSites, nameOf, type TreeSite } from '../../tree'
 import { i18n } from '../../words'
 import { translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
+import { translateServerText } from '../../words/server-text'
 
 /** An irreversible change to the tree. Its texts are under `sites.<kind>`. */
 export interface SiteDecision {
@@ -73,3 +74,9 @@ export const resumeStreamDecision = (stream: Schemas['Balance']): SiteDecision =
       client.POST('/api/v1/ledger/resume', { body: { lane: `${stream.origin}/${stream.epoch}/${stream.class}`, why } }),
     ),
 })
+
+/** Returns the reason of a decision on a site. The node's own reason is translated, and a user's is not. */
+export function describeReason({ state, reason = '' }: { state: string; reason?: string }): string {
+  if (state === 'moved') return ''
+  return reason === 'approved with the invite' ? translateServerText(reason) : reason
+}

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { countAgents } from './monitored'
 import type { Situation } from './situation'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useLoad } from '../../load'
@@ -37,6 +38,10 @@ const { data: logHosts } = useLoad(
       : undefined,
   { every: 60_000, watch: listsSources },
 )
+const { data: fleet } = useLoad(async (o) => (listsSources() ? unwrap(client.GET('/api/v1/fleet', o)) : undefined), {
+  every: 30_000,
+  watch: listsSources,
+})
 
 function countLogHosts(): Line[] {
   const counts = logHosts.value
@@ -72,6 +77,7 @@ function countSources(feeds: Schemas['Feed'][]): Line[] {
   // A source in the state "done" was a file, such as a replayed capture, and monitors nothing. "well" means healthy.
   const liveFeeds = feeds.filter((f) => f.state !== 'done')
   return ['capture', 'logs', 'agent'].map((kind) => {
+    if (kind === 'agent' && fleet.value) return { label: t('monitored.agent'), ...countAgents(fleet.value.here) }
     const ofKind = liveFeeds.filter((f) => kindOf(f) === kind)
     return {
       label: t(`monitored.${kind}`),

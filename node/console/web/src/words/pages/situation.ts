@@ -213,6 +213,11 @@ export default {
     traffic: ['流量采集', 'Traffic'],
     no_traffic: ['流量待接入', 'Traffic not captured'],
     logs: ['日志接入', 'Logs'],
+    more_sites: ['另 {n} 个', '{n} more'],
+    sites_with: {
+      captures: ['流量覆盖 {working} / {all}', 'Traffic at {working} / {all}'],
+      inputs: ['日志覆盖 {working} / {all}', 'Logs at {working} / {all}'],
+    },
     no_logs: ['日志待接入', 'Logs not collected'],
   },
   map: {

@@ -164,7 +164,10 @@ export default {
     approval_category: {
       policies: ['下发规则、封禁和解封', 'Issuing rules, and starting or ending blocks'],
       sites: ['接纳和吊销站点', 'Admitting and revoking sites'],
-      system: ['升级、移除节点，改动采集、上报和通知', 'Upgrades, removing nodes, and changing sensors or notification'],
+      system: [
+        '升级、移除节点，改动采集、上报和通知',
+        'Upgrades, removing nodes, and changing sensors or notification',
+      ],
       users: ['修改用户', 'Editing users'],
       raw: ['取原始数据', 'Retrieving raw data'],
       none: ['无', 'none'],
