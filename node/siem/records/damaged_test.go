@@ -102,4 +102,26 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 	if r.UnreadableCount() < 30 {
 		t.Errorf("%d are counted", r.UnreadableCount())
 	}
+	checkPortions(t, r, slices.Concat(count(1, 5), count(11, 20), count(26, 27)), len(away.damaged))
+}
+
+// checkPortions reads all alerts in small portions, in both directions.
+func checkPortions(t *testing.T, r *Reader, want []int, wantLosses int) {
+	t.Helper()
+	portion := Portion{Next: Position{1, 1}}
+	for _, backward := range []bool{false, true} {
+		var got []int
+		losses := 0
+		for portion.IsLast = false; !portion.IsLast; losses += len(portion.Losses) {
+			var err error
+			portion, err = r.ReadPortion(t.Context(), portion.Next, backward, 3, func(a *api.Alert) { got = append(got, int(a.SID)) })
+			if err != nil {
+				t.Fatal(err)
+			}
+		}
+		slices.Sort(got)
+		if !slices.Equal(got, want) || losses != wantLosses {
+			t.Errorf("backward %t: got %v and %d losses, want %v and %d", backward, got, losses, want, wantLosses)
+		}
+	}
 }

@@ -30,6 +30,8 @@ type walk struct {
 
 	selection  archiver.Selection
 	unreadable uint64 // records skipped because their file is damaged
+
+	onGap func(*journal.Entry) // may be nil
 }
 
 func (r *Reader) walk(c cursor, backward bool) *walk {
@@ -91,6 +93,9 @@ func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) 
 		chosen.buffered = chosen.buffered[1:]
 		if e.Gap == nil {
 			return chosen, e, nil
+		}
+		if w.onGap != nil {
+			w.onGap(e)
 		}
 		chosen.advancePast(e, w.backward)
 	}
