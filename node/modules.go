@@ -81,7 +81,7 @@ func assemble(opt Options) *Node {
 	n.policy = addModule(n, policymod.New(n.tree))
 	n.backups = addModule(n, backupmod.New(n.mesh, n.storage, n.tree))
 	addModule(n, upgrademod.New(n.mesh, n.tree))
-	addModule(n, availabilitymod.New())
+	availability := addModule(n, availabilitymod.New())
 
 	// The SIEM layer: collection, detection, storage and search of events. The accounts module is among them.
 	masking := addModule(n, maskingmod.New(n.platforms, n.policy))
@@ -132,6 +132,7 @@ func assemble(opt Options) *Node {
 	reports.Hooks.CompromisedHosts = compromised.HostsInPeriod
 	reports.Hooks.Locate = compromised.PlaceOf
 	reports.Hooks.Risk = vulns
+	reports.Hooks.EachTimeInService = availability.EachTimeInService
 	clouds := addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
 	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.alerting, n.sensor, intel, vulns))
 	cases.MeasureFactsWith(websites.MeasureFacts)

@@ -135,7 +135,7 @@ func (f *fakeFeed) ReadNew(_ context.Context, _ time.Time, visit func(*triage.Gr
 	return time.Time{}, nil
 }
 
-func (f *fakeFeed) Stored(context.Context, triage.Scope, time.Time, time.Time, int, func(*triage.Group)) error {
+func (f *fakeFeed) Stored(context.Context, triage.Selection, time.Time, time.Time, int, func(*triage.Group)) error {
 	return triage.ErrNoStore
 }
 

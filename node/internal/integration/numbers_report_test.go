@@ -44,7 +44,17 @@ func (l lists) countMeasures() map[string]int {
 	isTaken := func(g triage.Group) bool { return !isOpenGroup(g) || g.BlockedAddress != "" }
 	isMajor := func(r cases.Row) bool { return r.Level.Rank == 1 || r.Level.Rank == 2 }
 	isVerifiedWarning := func(r cases.Row) bool { return r.Kind == cases.KindWarning && !r.Answered.IsZero() }
+	countFaulty := func(hasFault func(r cases.Row, s cases.ReportingStats) bool) int {
+		return countIf(incidents, func(r cases.Row) bool {
+			return slices.ContainsFunc(r.ReportingStats, func(s cases.ReportingStats) bool { return hasFault(r, s) })
+		})
+	}
 	return map[string]int{
+		stats.ReportedLate:    countFaulty(func(r cases.Row, s cases.ReportingStats) bool { return s.Late > 0 || s.Missing > 0 && !isClosed(r) }),
+		stats.ReportMissing:   countFaulty(func(r cases.Row, s cases.ReportingStats) bool { return s.Missing > 0 && isClosed(r) }),
+		stats.ReportedFalsely: countFaulty(func(_ cases.Row, s cases.ReportingStats) bool { return s.False > 0 }),
+		stats.ReportWithheld:  countFaulty(func(_ cases.Row, s cases.ReportingStats) bool { return s.Withheld > 0 }),
+		stats.Hits:            int(sumHits(l.groups)),
 		stats.Alerts:          len(l.alerts),
 		stats.High:            countIf(l.alerts, func(a api.Alert) bool { return a.Level <= 2 }),
 		stats.Groups:          len(l.groups),
@@ -285,7 +295,7 @@ func parseCount(text string) (int64, bool) {
 func (r *weeklyReport) compareTexts() {
 	measures := r.week.countMeasures()
 	for _, number := range r.view.Numbers {
-		if slices.Contains(derivedPlaceholders, number.Name) {
+		if slices.Contains(derivedPlaceholders, number.Name) || number.Name == "失陷域控" { // a list of names
 			continue
 		}
 		want, isCompared := r.named[number.Name]

@@ -183,6 +183,15 @@ func (s *Service) spans() (all []span, err error) {
 	return union(all), err
 }
 
+// EachTimeInService visits the periods in which any node was in service.
+func (s *Service) EachTimeInService(visit func(from, to time.Time)) error {
+	all, err := s.spans()
+	for _, served := range all {
+		visit(time.Unix(served.start(), 0), time.Unix(served.end(), 0))
+	}
+	return err
+}
+
 // monthOf returns the start of t's month in Beijing time.
 func monthOf(t time.Time) time.Time {
 	year, month, _ := t.In(chinatime.Zone()).Date()

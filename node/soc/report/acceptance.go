@@ -86,11 +86,17 @@ func (b specialBuilder) listGeneralCriteria() []criterion {
 	addCheck("工单办结", "本期工单全部办结", "未办结的工单", total[stats.Tickets]-total[stats.Closed])
 	addCheck("处置时限", "本期工单没有超期", "超期的工单", total[stats.Late])
 	addCheck("事件报告", "没有迟报、漏报、谎报或瞒报", "报告有问题的事件", total[stats.Misreported])
+	for _, fault := range reportingFaults {
+		list[len(list)-1].evidence += textIf(total[fault], fmt.Sprintf("，%s：%d", measureName(fault), total[fault]))
+	}
 	if risk := b.summary.Risk; risk != nil {
 		addCheck("漏洞修复", "高危以上漏洞全部修复", "待修复的高危以上漏洞", risk.Total.Levels[0]+risk.Total.Levels[1])
 	}
 	if hosts := b.summary.CompromisedHosts; hosts != nil {
 		addCheck("失陷主机", "失陷主机全部处置", "未处置的失陷主机", hosts.Unhandled)
+		if hosts.Unhandled == 0 && b.summary.Coverage.HasNoData() {
+			list[len(list)-1].result = criterionOpen
+		}
 	}
 	return list
 }

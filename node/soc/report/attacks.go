@@ -27,21 +27,30 @@ func attackPlaceholders(attacks *stats.Attacks) []Number {
 }
 
 func suggestAttacks(summary *stats.Summary) string {
-	text := "本期未发现外部攻击源。"
-	if summary.Attacks.AttackerCount > 0 {
+	text := limitToData(summary, "本期未发现外部攻击源。")
+	switch attacks := summary.Attacks; {
+	case attacks.AttackerCount > 0 && attacks.Partial:
+		text = "本期发现外部攻击源至少 {攻击源} 个。"
+	case attacks.AttackerCount > 0:
 		text = "本期发现外部攻击源 {攻击源} 个。"
+	case summary.Coverage.HasNoData():
+		text = "本期没有监测数据，无法统计攻击源。"
+	case attacks.Partial:
+		text = "本期的数据不全，无法统计攻击源。"
 	}
 	var classes []string
 	kinds := summary.Attacks.Kinds
 	for _, class := range kinds[:min(len(kinds), 3)] {
-		// A rule's author names its class. Braces in that name would be taken for a placeholder.
-		classes = append(classes, strings.NewReplacer("{", "(", "}", ")").Replace(class.Name))
+		classes = append(classes, replaceBraces(class.Name))
 	}
 	if classes != nil {
 		text += "告警较多的类型是" + strings.Join(classes, "、") + "。"
 	}
 	return text
 }
+
+// replaceBraces keeps a name that somebody else has chosen from being taken for a placeholder.
+func replaceBraces(name string) string { return strings.NewReplacer("{", "(", "}", ")").Replace(name) }
 
 func suggestBlocks(summary *stats.Summary) string {
 	attacks := summary.Attacks

@@ -18,13 +18,28 @@ func suggestCompromised(summary *stats.Summary) string {
 	switch {
 	case hosts == nil: // a summary from an earlier release has no host counts
 		return ""
+	case hosts.Compromised == 0 && summary.Coverage.HasNoData():
+		return textIf(hosts.HighlySuspect, "本期"+describeSuspects(hosts)+"。")
 	case hosts.Compromised == 0:
-		return "本期未发现失陷主机" + textIf(hosts.HighlySuspect, "，"+describeSuspects(hosts)) + "。"
+		return limitToData(summary, "本期未发现失陷主机") + textIf(hosts.HighlySuspect, "，"+describeSuspects(hosts)) + "。"
 	}
 	states := textIf(hosts.Unhandled, "，{未处置主机} 台尚未处置") + textIf(hosts.Contained, "，{已隔离主机} 台已隔离") +
 		textIf(hosts.Cleaned, "，{已清除主机} 台已清除")
 	return "本期共有失陷主机 {失陷主机} 台" + strings.Replace(states, "，", "，其中 ", 1) +
-		textIf(hosts.HighlySuspect, "；另"+describeSuspects(hosts)) + "。"
+		textIf(hosts.HighlySuspect, "；另"+describeSuspects(hosts)) + "。" +
+		textIf(int64(len(hosts.Controllers)), "域控制器 {失陷域控} 失陷，全域的账号和主机都可能受到影响。")
+}
+
+// suggestHostMeasures proposes what to do about the unhandled hosts. It orders no isolation of them all, because that
+// of a domain controller or a server can stop a whole office.
+func suggestHostMeasures(hosts *stats.CompromisedHosts) (measures []string) {
+	if hosts.HasUnhandledController {
+		measures = append(measures, "优先处置失陷的域控制器，重置域管理员口令并两次重置 krbtgt 口令，确认另有域控可用后再隔离")
+	}
+	if hosts.Unhandled > 0 {
+		measures = append(measures, "按紧急程度逐台核实并清理尚未处置的 {未处置主机} 台失陷主机，隔离前先评估对业务的影响")
+	}
+	return measures
 }
 
 func describeSuspects(hosts *stats.CompromisedHosts) string {
@@ -37,6 +52,7 @@ func compromisedPlaceholders(hosts *stats.CompromisedHosts) []Number {
 	}
 	return []Number{
 		{Name: "失陷主机", Value: printdoc.Count(hosts.Compromised)},
+		{Name: "失陷域控", Value: cmp.Or(replaceBraces(joinFirstNames(hosts.Controllers)), noValue)},
 		{Name: "未处置主机", Value: printdoc.Count(hosts.Unhandled)},
 		{Name: "已隔离主机", Value: printdoc.Count(hosts.Contained)},
 		{Name: "已清除主机", Value: printdoc.Count(hosts.Cleaned)},
@@ -61,9 +77,13 @@ func compromisedTables(summary *stats.Summary) []printdoc.Table {
 		table.Caption += fmt.Sprintf("（共 %d 台，列出前 %d 台）", total, len(hosts.Hosts))
 	}
 	for _, h := range hosts.Hosts {
+		layout := "01-02 15:04"
+		if h.First.In(stats.Beijing()).Year() != summary.Period.From.In(stats.Beijing()).Year() {
+			layout = "2006-01-02 15:04"
+		}
 		table.Rows = append(table.Rows, []string{
 			h.Host, cmp.Or(h.Unit, h.SiteName, h.Site), h.Certainty, h.Threat,
-			beijing.Format(h.First, "01-02 15:04"), h.State,
+			beijing.Format(h.First, layout), h.State,
 		})
 	}
 	return []printdoc.Table{table}

@@ -50,7 +50,14 @@ func suggestControl(summary *stats.Summary) string {
 	if behind != nil {
 		reason += strings.Join(behind[:min(len(behind), 10)], "、") + "的整改有超期。"
 	}
-	return "本期风险总体" + verdict + "。" + reason
+	statement := "本期风险总体" + verdict + "。"
+	switch {
+	case summary.Coverage.HasNoData():
+		statement = "本期没有监测数据，对风险状况不作结论。"
+	case verdict != notControlled:
+		statement = limitToData(summary, statement)
+	}
+	return statement + reason
 }
 
 // listComparedRows returns the regions and the units that had tickets. A unit's report compares none.
@@ -74,7 +81,11 @@ func controlTables(summary *stats.Summary) []printdoc.Table {
 		for _, measure := range []string{stats.Tickets, stats.Closed, stats.Late, stats.Unfixed} {
 			cells = append(cells, printdoc.Count(row.Counts[measure]))
 		}
-		table.Rows = append(table.Rows, append(cells, rateControl(row.Counts)))
+		verdict := rateControl(row.Counts)
+		if row.NoData || summary.Coverage.HasNoData() {
+			verdict = "无数据，不作结论"
+		}
+		table.Rows = append(table.Rows, append(cells, verdict))
 	}
 	return []printdoc.Table{table}
 }

@@ -7,9 +7,11 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/hostmap"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/triage"
@@ -95,13 +97,17 @@ var stageNames = map[correlate.Stage]string{
 func nameLevel(level int) string { return levelNames[min(max(level, 1), len(levelNames))-1] }
 
 // listAttacks correlates the alert groups of the period. For a unit, only the groups that touch its hosts take part.
-func (b specialBuilder) listAttacks(ctx context.Context) ([]triage.Attack, error) {
+// Groups before the time partial may be missing.
+func (b specialBuilder) listAttacks(ctx context.Context) (attacks []triage.Attack, partial time.Time, err error) {
 	if b.Groups == nil || !b.summary.Until.After(b.summary.Period.From) {
-		return nil, nil
+		return nil, partial, nil
 	}
-	groups, _, err := b.Groups(ctx, triage.Scope(b.summary.Scope), b.summary.Period.From, b.summary.Until)
+	groups, partial, err := b.Groups(ctx, triage.Scope(b.summary.Scope), b.summary.Period.From, b.summary.Until)
 	if err != nil {
-		return nil, err
+		return nil, partial, err
+	}
+	if b.summary.Period.From.Before(b.RetentionStart()) {
+		partial = timeutil.Later(partial, b.RetentionStart())
 	}
 	if b.unit != nil {
 		isOwn := func(text string) bool {
@@ -112,7 +118,8 @@ func (b specialBuilder) listAttacks(ctx context.Context) ([]triage.Attack, error
 			return g.Origin != b.Site || !slices.ContainsFunc([]string{g.Attacker, g.Victim, g.Source, g.Target}, isOwn)
 		})
 	}
-	return b.Correlate(groups)
+	attacks, err = b.Correlate(groups)
+	return attacks, partial, err
 }
 
 // labelHosts names the site's hosts in an attack as the rest of the report does, and each of them once.
@@ -150,7 +157,7 @@ func (b specialBuilder) labelHosts(a *triage.Attack) error {
 
 func (b specialBuilder) buildAttackChains(ctx context.Context) (specialSection, error) {
 	const minute = "01-02 15:04"
-	attacks, err := b.listAttacks(ctx)
+	attacks, partial, err := b.listAttacks(ctx)
 	for i := range attacks[:min(len(attacks), maxSpecialRows)] {
 		if err := b.labelHosts(&attacks[i]); err != nil {
 			return specialSection{}, err
@@ -178,6 +185,9 @@ func (b specialBuilder) buildAttackChains(ctx context.Context) (specialSection, 
 		text = fmt.Sprintf("本期的告警关联成攻击链 %d 条，其中已突破的 %d 条。最紧急的一条为%s，攻击源 %s，受害主机 %s。",
 			len(attacks), breaches, nameLevel(attacks[0].Level),
 			cmp.Or(joinFirstNames(attacks[0].Attackers), "不明"), cmp.Or(joinFirstNames(attacks[0].Victims), "不明"))
+	}
+	if partial.After(b.summary.Period.From) {
+		text += beijing.Format(partial, time.DateOnly) + " 及以前的告警组未能全部读取，攻击链可能不全。"
 	}
 	title := cases.Word{ZH: "攻击链", EN: "Attack chains"}
 	return specialSection{

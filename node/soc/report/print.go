@@ -52,6 +52,7 @@ func coverageNote(summary *stats.Summary) string {
 	const minute = "2006-01-02 15:04"
 	lastInstant := summary.Until.Add(-time.Nanosecond).In(stats.Beijing()) // Until is exclusive
 	note := "注：统计期 " + summary.Period.From.Format(minute) + " 至 " + lastInstant.Format(minute) + "，不含演练。"
+	note += describeCoverage(summary.Coverage)
 	// Missing lists the sites that did not answer in full.
 	if len(summary.Missing) > 0 {
 		note += strings.Join(summary.Missing, "、") + "没有完整应答，数据不全。"
@@ -60,7 +61,7 @@ func coverageNote(summary *stats.Summary) string {
 	if summary.RetainedSince != "" {
 		note += summary.RetainedSince + " 以前的告警已过保存期限，可能不全。"
 	}
-	if summary.Attacks != nil && summary.Attacks.Partial {
+	if summary.Coverage == nil && summary.Attacks != nil && summary.Attacks.Partial {
 		note += "部分告警组未能读取，告警组和攻击源可能不全。"
 	}
 	if summary.Unit.ID != "" {
@@ -207,12 +208,16 @@ func countsTable(rowHeading string, alerts []string, rows []stats.Row, summary *
 		t.Columns = append(t.Columns, cmp.Or(alertColumns[m], measureName(m)))
 	}
 	if len(rows) > 1 {
-		rows = append(slices.Clip(rows), stats.Row{Name: "合计", Counts: summary.Total})
+		rows = append(slices.Clip(rows), stats.Row{Name: "合计", Counts: summary.Total, NoData: summary.Coverage.HasNoData()})
 	}
 	for _, r := range rows {
 		cells := []string{cmp.Or(r.Name, "其他和未登记")}
 		for _, m := range measures {
-			cells = append(cells, printdoc.Count(r.Counts[m]))
+			cell := printdoc.Count(r.Counts[m])
+			if r.NoData && r.Counts[m] == 0 && slices.Contains(alerts, m) {
+				cell = "无数据"
+			}
+			cells = append(cells, cell)
 		}
 		t.Rows = append(t.Rows, cells)
 	}

@@ -43,18 +43,19 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 		}
 		v := s.draft()
 		want := stats.Counts{
-			"alerts":     1234,
-			"high":       1234,
-			"incidents":  2,
-			"level2":     1,
-			"level3":     1,
-			"major":      1,
-			"faulty":     1,
-			"tickets":    2,
-			"closed":     1,
-			"late":       1,
-			"weaknesses": 2,
-			"unfixed":    1,
+			"alerts":        1234,
+			"high":          1234,
+			"incidents":     2,
+			"level2":        1,
+			"level3":        1,
+			"major":         1,
+			"faulty":        1,
+			"reported_late": 1,
+			"tickets":       2,
+			"closed":        1,
+			"late":          1,
+			"weaknesses":    2,
+			"unfixed":       1,
 		}
 		if !maps.Equal(v.Stats.Total, want) {
 			t.Errorf("the total is %v", v.Stats.Total)

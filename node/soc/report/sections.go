@@ -150,6 +150,11 @@ func measureName(m string) string {
 		stats.Groups:          "告警组",
 		stats.CriticalGroups:  "危急告警组",
 		stats.HighGroups:      "高危告警组",
+		stats.Hits:            "命中次数",
+		stats.ReportedLate:    "迟报",
+		stats.ReportMissing:   "漏报",
+		stats.ReportedFalsely: "谎报",
+		stats.ReportWithheld:  "瞒报",
 		stats.Findings:        "待修复漏洞",
 		stats.Vulnerabilities: "漏洞工单",
 		stats.Unfixed:         "未办结漏洞工单",
@@ -173,7 +178,10 @@ func hasGroups(summary *stats.Summary) bool {
 
 // placeholderValues returns the values of all placeholders that a text may use.
 func placeholderValues(summary *stats.Summary) (list []Number) {
-	measures := stats.Measures()
+	measures := slices.Concat(stats.Measures(), reportingFaults)
+	if summary.Total[stats.Hits] > 0 {
+		measures = append(measures, stats.Hits)
+	}
 	if hasGroups(summary) {
 		measures = append(measures, stats.Groups, stats.CriticalGroups, stats.HighGroups)
 	}
@@ -327,7 +335,13 @@ func suggestOverview(summary *stats.Summary) string {
 
 // suggestAlerts leads with the alert groups, as the console does, and says how they relate to the single alerts.
 func suggestAlerts(summary *stats.Summary) string {
+	if summary.Coverage.HasNoData() {
+		return "本期没有监测数据，无法统计告警，也无法判断有无新的失陷主机。"
+	}
 	change := textIf(summary.PreviousAlerts, "，比上期{比上期}")
+	if summary.Coverage != nil && summary.Coverage.Incomparable {
+		change = ""
+	}
 	if !hasGroups(summary) {
 		return "本期监测到告警 {告警} 条" + change + "，其中高危以上 {高危以上告警} 条。"
 	}
@@ -336,7 +350,15 @@ func suggestAlerts(summary *stats.Summary) string {
 		atLeast = "至少"
 	}
 	return "本期监测到告警" + atLeast + " {告警组} 组，其中危急 {危急告警组} 组、高危 {高危告警组} 组。" +
-		"同一天内的同类告警合为一组，合并前共 {告警} 条" + change + "。"
+		"同一天内的同类告警合为一组，" + describeHits(summary.Total) + change + "。"
+}
+
+// describeHits tells the matches, which the list of alerts shows for each group, from the alerts that the search finds.
+func describeHits(total stats.Counts) string {
+	if total[stats.Hits] == 0 || total[stats.Hits] == total[stats.Alerts] {
+		return "合并前共 {告警} 条"
+	}
+	return "各组的次数合计 {命中次数} 次；短时间内的重复只记一条，共记录告警 {告警} 条"
 }
 
 func suggestVulnerabilities(summary *stats.Summary) string {
@@ -373,7 +395,23 @@ func suggestIncidents(summary *stats.Summary) string {
 		return "本期没有登记安全事件。"
 	}
 	return "本期发生安全事件 {事件} 起" + textIf(summary.TimeToDetect.Cases, "，从发生到立案平均 {平均发现用时}") +
-		"。" + textIf(summary.Total[stats.Misreported], "其中 {报告有问题} 起有迟报、漏报、谎报或瞒报。")
+		"。" + describeReportingFaults(summary.Total)
+}
+
+var reportingFaults = []string{stats.ReportedLate, stats.ReportMissing, stats.ReportedFalsely, stats.ReportWithheld}
+
+// describeReportingFaults names only the faults that have occurred.
+func describeReportingFaults(total stats.Counts) string {
+	var faults []string
+	for _, measure := range reportingFaults {
+		if name := measureName(measure); total[measure] > 0 {
+			faults = append(faults, "{"+name+"} 起有"+name)
+		}
+	}
+	if faults == nil { // the draft of an earlier release does not tell them apart
+		return textIf(total[stats.Misreported], "其中 {报告有问题} 起未按要求报告。")
+	}
+	return "其中 " + strings.Join(faults, "，") + "。"
 }
 
 func suggestRisks(summary *stats.Summary) string {
@@ -402,7 +440,7 @@ func suggestNext(summary *stats.Summary) string {
 		}
 	}
 	if hosts := summary.CompromisedHosts; hosts != nil {
-		propose(hosts.Unhandled, "隔离并清理尚未处置的 {未处置主机} 台失陷主机")
+		measures = suggestHostMeasures(hosts)
 		propose(hosts.Contained, "清理已隔离的 {已隔离主机} 台失陷主机")
 		propose(hosts.Unverified, "核查尚待核实的 {待核实主机} 台高可疑主机")
 	}

@@ -18,6 +18,7 @@ import (
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/directory/directorytest"
 	"fengsui/node/soc/stats"
+	"fengsui/node/soc/stats/daily/dailytest"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/eventstore/logsql"
@@ -55,6 +56,7 @@ type seededFinding struct {
 
 // sources holds everything that a report reads.
 type sources struct {
+	totals   *dailytest.Site
 	alerts   []seededAlert
 	groups   []*triage.Group
 	orders   []stats.BlockOrder
@@ -64,10 +66,11 @@ type sources struct {
 }
 
 // seedUnits gives a site the data of some units for the past 70 days. A unit's data depends only on the seed.
-func seedUnits(s *site, seed uint64, units ...seededUnit) {
+func seedUnits(s *site, seed uint64, units ...seededUnit) *dailytest.Site {
 	ctx := s.t.Context()
 	contacts := directorytest.Empty(docstoretest.New(s.t), city)
-	data := &sources{}
+	data := &sources{totals: dailytest.New(s.t, city)}
+	data.totals.RecordRunning(time.Now().AddDate(-2, 0, 0), time.Now(), city, county, silent)
 	attached := cases.Attachment{Name: cases.Word{ZH: "问题跟踪"}, Columns: []string{"单位", "问题"}}
 	for _, u := range units {
 		if u.site == city {
@@ -89,7 +92,8 @@ func seedUnits(s *site, seed uint64, units ...seededUnit) {
 	s.Directory = contacts.View
 	s.Query = data.query
 	s.Groups = data.listGroups
-	s.Workload = data.countGroups
+	s.Totals = data.totals.Service
+	s.Presence = data.totals.Presence
 	s.IdentifyHosts = func(*triage.Group) (attacker, victim cases.Host, _ error) { return attacker, victim, nil }
 	s.FindCompromised = data.findCompromised
 	s.BlockOrders = func() ([]stats.BlockOrder, error) { return slices.Clone(data.orders), nil }
@@ -109,6 +113,7 @@ func seedUnits(s *site, seed uint64, units ...seededUnit) {
 		}
 		return nil
 	}
+	return data.totals
 }
 
 const seededDays = 70
@@ -139,11 +144,14 @@ func (s *sources) addAttacks(u seededUnit, random *rand.Rand) {
 				g.Attacker = education.hosts + "66"
 				g.AttackerInside = u.marker != health.marker || !s.hasUnit(education)
 			}
+			g.Rule = fmt.Sprint(u.marker, i)
+			g.Category = fmt.Sprint(u.marker, "类", random.IntN(5))
+			s.totals.Raise(g, u.name)
 			s.groups = append(s.groups, g)
 			e := &event.Event{}
 			e.Reset("alert", at)
 			e.Severity = event.Severity(5 - g.Level)
-			e.Str(event.RuleCategory, fmt.Sprint(u.marker, "类", random.IntN(5)))
+			e.Str(event.RuleCategory, g.Category)
 			e.Strs(e.Name("rule.metadata.fengsui_unit"), []string{u.name})
 			row := &logsql.Row{}
 			row.Set(e, "n1")
@@ -240,18 +248,6 @@ func (s *sources) listGroups(
 		}
 	}
 	return list, partial, nil
-}
-
-func (s *sources) countGroups(ctx context.Context, f triage.Filter) (triage.Workloads, error) {
-	groups, _, err := s.listGroups(ctx, f.Scope, f.From, f.To)
-	all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
-	for _, g := range groups {
-		w := all.Sites[g.Origin]
-		w.Groups++
-		w.Levels[g.Level-1]++
-		all.Sites[g.Origin] = w
-	}
-	return all, err
 }
 
 func (s *sources) findCompromised(

@@ -59,7 +59,8 @@ type Service struct {
 
 	Restored func() (time.Time, error) // when the site was last restored; may be nil
 
-	inbox inbox
+	inbox   inbox
+	ownList ownList
 }
 
 // Entry is a report in a list, with its receipt counts. Head holds the report's identifying fields. A receiver is a
@@ -251,7 +252,7 @@ func (svc *Service) createDraft(ctx context.Context, who Caller, w workflow) (Vi
 	if v, err := svc.View(who, id); !errors.Is(err, ErrUnknown) {
 		return v, err
 	}
-	if err := svc.checkSpaceFor(&w.Head); err != nil {
+	if err := svc.makeSpaceFor(ctx, &w.Head, frequentReportsMax); err != nil {
 		return View{}, err
 	}
 	r := &report{Workflow: w}

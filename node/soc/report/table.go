@@ -22,12 +22,15 @@ const (
 	prefixContent  = "m" // the report's content, encrypted
 )
 
-// reportsMax is the maximum number of reports that a site keeps. It is enough for thirty years of periodic reports of
-// all kinds.
-const reportsMax = 2500
+// A site keeps reportsMax reports. Beside frequentReportsMax, that leaves thirty years of periodic reports. Releases up to
+// 0.5.0 keep legacyReportsMax, and delete no issued report, so both apply until all nodes of a site are upgraded.
+const (
+	reportsMax       = 25_000
+	legacyReportsMax = 2500
+)
 
 // record is the stored state of a report, apart from its content. Revision counts the writes, and is 0 for a report
-// that does not exist. Once Issued is set, the report can no longer be changed or discarded.
+// that does not exist. Once Issued is set, the report can no longer be changed or discarded, and can only expire.
 type record struct {
 	Revision uint32 `json:"revision"`
 	Issued   bool   `json:"final,omitempty"`
@@ -69,17 +72,23 @@ func (*Table) Apply(tx *ledger.Tx, c *ledger.Command) ([]byte, error) {
 	b := tx.Bucket()
 	workflowKey := []byte(prefixWorkflow + body.ID)
 	contentKey := []byte(prefixContent + body.ID)
+	isUpgraded := c.Flags&ledger.FlagKeepDecisions != 0
+	limit := legacyReportsMax
+	if isUpgraded {
+		limit = reportsMax
+	}
+	isExpiry := isUpgraded && body.Action == actionExpire && body.Workflow == nil
 	switch old, err := recordOf(b, body.ID); {
 	case err != nil:
 		return nil, err
-	case old.Revision != body.Revision || old.Issued:
+	case old.Revision != body.Revision || old.Issued && !isExpiry:
 		return nil, &ledger.Refusal{Code: codeChanged, Text: "somebody else has changed the report meanwhile"}
 	case body.Workflow == nil:
 		return nil, errors.Join(b.Delete(workflowKey), b.Delete(contentKey))
-	case old.Revision == 0 && len(reportIDs(b)) >= reportsMax:
+	case old.Revision == 0 && len(reportIDs(b)) >= limit:
 		return nil, &ledger.Refusal{
 			Code: codeFull,
-			Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", reportsMax),
+			Text: fmt.Sprintf("%d reports are as many as a site keeps: discard drafts", limit),
 		}
 	}
 	body.Revision++

@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"slices"
 
 	"fengsui/gmcrypto"
 	"fengsui/node/soc/cases"
@@ -55,29 +54,6 @@ func (svc *Service) checkNoOtherUnit(r *report) error {
 			return refusal("“"+s.Title.ZH+"”写到了其他单位的名称或地址，删去后再办",
 				fmt.Sprintf("%q names another unit or one of its addresses: remove that", s.Title.EN))
 		}
-	}
-	return nil
-}
-
-// frequentReportsMax limits the daily reports and the reports for one unit. Issued reports are never deleted, so these
-// could otherwise use up the space of the weekly and monthly reports that the emergency plan requires.
-const frequentReportsMax = 1800
-
-func (h *Head) isFrequent() bool { return h.isForUnit() || h.Period.Purpose == stats.Daily }
-
-// checkSpaceFor refuses a new daily or unit report if the site has as many as it keeps.
-func (svc *Service) checkSpaceFor(h *Head) error {
-	if !h.isFrequent() {
-		return nil
-	}
-	all, err := svc.listOwn()
-	if err != nil {
-		return err
-	}
-	frequent := slices.DeleteFunc(all, func(w workflow) bool { return !w.isFrequent() })
-	if len(frequent) >= frequentReportsMax {
-		return refusal(fmt.Sprintf("日报和单位报告已达 %d 份的上限，先删除不用的草稿", frequentReportsMax),
-			fmt.Sprintf("a site keeps at most %d daily and unit reports: discard drafts", frequentReportsMax))
 	}
 	return nil
 }

@@ -157,7 +157,7 @@ func TestAReportHasChartsHostsAttackersAndBlocks(t *testing.T) {
 			"overview": {"图 1　各级告警走势", "10.1.0.1", "青龙木马", "未处置"},
 			"attacks":  {"图 2　较多的告警类型", "图 3　受外部攻击较多的主机", "天河区 10.1.0.", sharedAttacker, "属地233", "未封禁"},
 			"blocks":   {education.attackers, "隔离", "已到期"},
-			"next":     {"一是隔离并清理尚未处置的"},
+			"next":     {"一是按紧急程度逐台核实并清理尚未处置的"},
 		} {
 			for _, want := range wanted {
 				if !strings.Contains(r.sections[section], want) {

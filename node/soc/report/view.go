@@ -7,7 +7,10 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/crc32"
 	"io"
+	"slices"
+	"sync"
 
 	"go.etcd.io/bbolt"
 
@@ -72,25 +75,56 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 	})
 }
 
-// listOwn returns the workflows of all reports that this site wrote.
+// ownList caches the workflows of listOwn, because decrypting those of many years takes seconds.
+type ownList struct {
+	mu   sync.Mutex
+	byID map[string]*listedWorkflow
+}
+
+type listedWorkflow struct {
+	workflow
+	checksum uint32 // of the stored record
+}
+
+// listOwn returns the workflows of all reports that this site wrote, without their texts, signatures and earlier steps.
 func (svc *Service) listOwn() (list []workflow, err error) {
-	err = svc.Ledger.View(func(b *bbolt.Bucket) error {
+	cache := &svc.ownList
+	cache.mu.Lock()
+	defer cache.mu.Unlock()
+	err = svc.Ledger.View(func(b *bbolt.Bucket) (err error) {
+		current := make(map[string]*listedWorkflow, len(cache.byID))
+		list = make([]workflow, 0, len(cache.byID))
 		for _, id := range reportIDs(b) {
-			var w workflow
-			stored, err := recordOf(b, id)
-			if err := errors.Join(err, svc.unseal(prefixWorkflow+id, stored.Workflow, &w)); err != nil {
+			current[id], err = svc.readListed(b, id, cache.byID[id])
+			if err != nil {
 				return err
 			}
-			list = append(list, w)
+			list = append(list, current[id].workflow)
 		}
+		cache.byID = current
 		return nil
 	})
 	return list, err
 }
 
+// readListed returns cached unless the report has changed.
+func (svc *Service) readListed(b *bbolt.Bucket, id string, cached *listedWorkflow) (*listedWorkflow, error) {
+	checksum := crc32.ChecksumIEEE(b.Get([]byte(prefixWorkflow + id)))
+	if cached != nil && cached.checksum == checksum {
+		return cached, nil
+	}
+	var w workflow
+	stored, err := recordOf(b, id)
+	if err := errors.Join(err, svc.unseal(prefixWorkflow+id, stored.Workflow, &w)); err != nil {
+		return nil, err
+	}
+	lastSteps := slices.Clone(w.Steps[max(len(w.Steps)-1, 0):])
+	return &listedWorkflow{workflow{Head: w.Head, Steps: lastSteps, Returned: w.Returned, Receivers: w.Receivers}, checksum}, nil
+}
+
 // commit stores a report. It fails with a conflict if the stored revision has changed since r was read. loaded is the
 // content that was read with r, or nil; the content is written only if r.Content has been replaced since. The action
-// Discard deletes the report.
+// Discard deletes the report, and so does actionExpire.
 func (svc *Service) commit(ctx context.Context, action string, r *report, loaded *content) (err error) {
 	c := command{
 		ID:     r.Workflow.ID,
@@ -98,10 +132,10 @@ func (svc *Service) commit(ctx context.Context, action string, r *report, loaded
 		record: record{Revision: r.revision, Issued: r.Workflow.State == Issued},
 	}
 	// The audit entry is written in the same transaction, so no report is issued without it.
-	if approval := r.Workflow.lastStep().Approval; approval != nil {
+	if approval := r.Workflow.lastStep().Approval; approval != nil && action != actionExpire {
 		c.Action = approval.AuditText()
 	}
-	if action != Discard {
+	if action != Discard && action != actionExpire {
 		c.Workflow, err = svc.seal(prefixWorkflow+c.ID, r.Workflow)
 	}
 	if err == nil && r.Content != loaded {

@@ -9,7 +9,9 @@ import (
 
 	"fengsui/analyze/correlate"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats"
+	"fengsui/node/soc/stats/daily/dailytest"
 	"fengsui/node/soc/triage"
 )
 
@@ -52,21 +54,18 @@ func TestAReportOrdersOnlyTheWorkThatIsOpen(t *testing.T) {
 
 func TestARefusedBlockAndAMinerAreNotCountedAsBlockAndTarget(t *testing.T) {
 	inTree(t, func(t *testing.T, s, _ *site) {
-		seedUnits(s, 1)
+		totals := seedUnits(s, 1)
 		at := time.Now().Add(-24 * time.Hour)
 		group := func(victim string, stage correlate.Stage, techniques string, hits uint64) *triage.Group {
 			return &triage.Group{
 				Origin: city, Level: 2, Stage: stage, Techniques: techniques, Count: hits, First: at, Last: at,
-				Roles: triage.Roles{Attacker: sharedAttacker, Victim: victim},
+				GroupKey: triage.GroupKey{Target: victim},
+				Roles:    triage.Roles{Attacker: sharedAttacker, Victim: victim},
 			}
 		}
-		s.Groups = func(context.Context, triage.Scope, time.Time, time.Time) ([]*triage.Group, time.Time, error) {
-			return []*triage.Group{
-				group("10.0.0.1", correlate.Impact, "T1496", 900),
-				group("10.0.0.2", correlate.Control, "T1071", 500),
-				group("10.0.0.3", correlate.Access, "T1190", 2),
-			}, time.Time{}, nil
-		}
+		totals.Raise(group("10.0.0.1", correlate.Impact, "T1496", 900), "")
+		totals.Raise(group("10.0.0.2", correlate.Control, "T1071", 500), "")
+		totals.Raise(group("10.0.0.3", correlate.Access, "T1190", 2), "")
 		s.BlockOrders = func() ([]stats.BlockOrder, error) {
 			until := time.Now().Add(time.Hour)
 			return []stats.BlockOrder{{Site: city, Address: sharedAttacker, At: at, Until: until, Refused: true}}, nil
@@ -93,5 +92,51 @@ func TestTheTextsOfEarlierAndLaterReleasesShowTheirNumbers(t *testing.T) {
 				t.Errorf("the county has the text %q, want %q", section.Body, want)
 			}
 		}
+	})
+}
+
+func TestAReportTellsTheListsCountFromTheAlerts(t *testing.T) {
+	inTree(t, func(t *testing.T, s, _ *site) {
+		g := dailytest.NewAttack(city, time.Now().Add(-24*time.Hour), 2, sharedAttacker)
+		g.Count = 3317
+		seedUnits(s, 1).Raise(g, "")
+		v := must(s.Begin(t.Context(), staff("chen"), "last-day"))
+		checkSection(t, v, "overview", "各组的次数合计 3,317 次；短时间内的重复只记一条，共记录告警 1 条。")
+	})
+}
+
+func TestAReportNamesOnlyTheFaultsThatOccurred(t *testing.T) {
+	for _, tc := range []struct {
+		faults   cases.ReportingStats
+		isClosed bool
+		want     string
+	}{
+		{cases.ReportingStats{Late: 2}, true, "其中 1 起有迟报。"},
+		{cases.ReportingStats{Missing: 1}, false, "其中 1 起有迟报。"},
+		{cases.ReportingStats{Missing: 1}, true, "其中 1 起有漏报。"},
+		{cases.ReportingStats{False: 1, Withheld: 1}, false, "其中 1 起有谎报，1 起有瞒报。"},
+	} {
+		inTree(t, func(t *testing.T, s, _ *site) {
+			s.rows = []cases.Row{{Kind: cases.KindIncident, Site: county, ReportingStats: []cases.ReportingStats{tc.faults}}}
+			if tc.isClosed {
+				s.rows[0].Closed = time.Now()
+			}
+			checkSection(t, must(s.Begin(t.Context(), staff("chen"), stats.Week)), "incidents", tc.want)
+		})
+	}
+}
+
+func TestAReportNamesAFallenDomainControllerAndIsolatesNoHostUnchecked(t *testing.T) {
+	inTree(t, func(t *testing.T, s, _ *site) {
+		s.FindCompromised = func(context.Context, time.Time, time.Time, func(netip.Addr) bool) (*stats.CompromisedHosts, error) {
+			return &stats.CompromisedHosts{
+				Compromised: 23, Unhandled: 23, Controllers: []string{"dc{主}"}, HasUnhandledController: true,
+				Hosts: []stats.CompromisedHost{{First: time.Date(1997, 4, 20, 8, 0, 0, 0, stats.Beijing())}},
+			}, nil
+		}
+		v := must(s.Begin(t.Context(), staff("chen"), stats.Week))
+		checkSection(t, v, "overview", "域控制器 dc(主) 失陷")
+		checkSection(t, v, "next", "确认另有域控可用后再隔离；二是按紧急程度逐台核实并清理尚未处置的 23 台失陷主机")
+		s.says(v, "1997-04-20 08:00")
 	})
 }

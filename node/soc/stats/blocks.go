@@ -2,13 +2,14 @@ package stats
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/soc/triage"
+	"fengsui/node/soc/stats/daily"
 )
 
 // States of a block.
@@ -63,15 +64,15 @@ func strongerState(a, b string) string {
 }
 
 // ordersInScope returns the orders for this site and those below. For a unit, it returns only the isolations of its
-// hosts and the blocks of the attackers in groups, which must be the attacks on that unit.
-func (t *tally) ordersInScope(groups []*triage.Group) ([]BlockOrder, error) {
+// hosts and the blocks of its attackers.
+func (t *tally) ordersInScope(ctx context.Context) ([]BlockOrder, error) {
 	orders, err := t.BlockOrders()
 	if err != nil {
 		return nil, fmt.Errorf("list the blocks: %w", err)
 	}
-	attackers := map[string]bool{}
-	for _, g := range groups {
-		attackers[g.Attacker] = true
+	attackers, err := t.findBlockedAttackersOfUnit(ctx, orders)
+	if err != nil {
+		return nil, fmt.Errorf("list the blocks: %w", err)
 	}
 	return slices.DeleteFunc(orders, func(o BlockOrder) bool {
 		if t.unit == nil {
@@ -82,10 +83,30 @@ func (t *tally) ordersInScope(groups []*triage.Group) ([]BlockOrder, error) {
 	}), nil
 }
 
+// findBlockedAttackersOfUnit reports for the address of each order whether it has attacked the counted unit.
+func (t *tally) findBlockedAttackersOfUnit(ctx context.Context, orders []BlockOrder) (map[string]bool, error) {
+	hasAttacked := map[string]bool{}
+	if t.unit == nil {
+		return hasAttacked, nil
+	}
+	for _, o := range orders {
+		hasAttacked[o.Address] = false
+	}
+	days := t.selectDays()
+	days.From = days.From.Add(-attributionWindow)
+	return hasAttacked, t.view.EachAttack(ctx, days, func(_ daily.SiteDay, a *daily.Attack) {
+		address := a.Attacker.String()
+		if _, hasOrder := hasAttacked[address]; hasOrder && t.isOutsideAttack(a) {
+			hasAttacked[address] = true
+		}
+	})
+}
+
 // addBlocks lists the addresses for which an order was given in the period.
 func (t *tally) addBlocks(out *Attacks, orders []BlockOrder) {
 	type blockKey struct {
-		siteAddress
+		site    identity.Site
+		address string
 		isolate bool
 	}
 	blocks := map[blockKey]Block{}
@@ -94,7 +115,7 @@ func (t *tally) addBlocks(out *Attacks, orders []BlockOrder) {
 		if o.At.Before(t.Period.From) || !o.At.Before(t.Until) {
 			continue
 		}
-		key := blockKey{siteAddress{o.Site, o.Address}, o.Isolate}
+		key := blockKey{o.Site, o.Address, o.Isolate}
 		b, ok := blocks[key]
 		if !ok {
 			b = Block{Address: o.Address, SiteName: t.siteName(o.Site), Isolate: o.Isolate, At: o.At}

@@ -18,6 +18,9 @@ type CompromisedHosts struct {
 	HighlySuspect int64             `json:"highly_suspect"`
 	Unverified    int64             `json:"unverified,omitempty" doc:"highly suspect, and neither contained nor cleaned"`
 	Hosts         []CompromisedHost `json:"hosts,omitempty" doc:"the most urgent first; at most 50"`
+
+	Controllers            []string `json:"domain_controllers,omitempty" doc:"the domain controllers among the compromised hosts"`
+	HasUnhandledController bool     `json:"unhandled_controller,omitempty" doc:"one of them is neither contained nor cleaned"`
 }
 
 // CompromisedHost is a row in a report's table of hosts. Its texts are in Chinese.

@@ -10,6 +10,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"fengsui/cascade/query"
@@ -18,6 +19,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/stats/daily"
 	"fengsui/node/soc/triage"
 )
 
@@ -36,8 +38,14 @@ type Counter struct {
 	// Cases calls the given function for each case that matches the filter, until that function returns false.
 	Cases func(context.Context, cases.Caller, cases.Filter, func(*cases.Row) bool) error
 
-	// Workload returns the triage statistics of each site, such as the number of unassigned alert groups.
-	Workload             func(context.Context, triage.Filter) (triage.Workloads, error)
+	// Totals holds the counts of each day. If it is nil, all alerts are queried, reports say nothing about alert groups,
+	// attackers, blocks and coverage, and Presence, IdentifyHosts, BlockOrders and Locate are not needed.
+	Totals   *daily.Service
+	Presence *daily.Presence
+	// ListRestoreLosses returns the days whose alerts this site may have lost in restores. It may be nil.
+	ListRestoreLosses func() ([]daily.Loss, error)
+	WorkBytes         int // memory for counting the attackers of a report; 0: the default
+
 	CountVulnerabilities func(scope string) (open, fixed int, err error)
 	// EachOpenVulnerability yields each vulnerability's severity as a level from 1 (critical) to 4 (low).
 	EachOpenVulnerability func(yield func(site identity.Site, unit string, level int)) error
@@ -46,7 +54,7 @@ type Counter struct {
 	// FindCompromised returns the compromised hosts of a period. If it is nil, reports say nothing about hosts.
 	FindCompromised HostFinder
 	// Groups returns the alert groups of a period that are not false positives. Those before partial may be missing.
-	// If it is nil, reports say nothing about alert groups, attackers and blocks, and the fields below are not needed.
+	// It may be nil.
 	Groups func(ctx context.Context, scope triage.Scope, from, to time.Time) (
 		groups []*triage.Group, partial time.Time, err error)
 	// IdentifyHosts returns the parties of a group as the list of hosts knows them.
@@ -55,6 +63,8 @@ type Counter struct {
 	BlockOrders func() ([]BlockOrder, error)
 	// Locate returns the place of an address, or "".
 	Locate func(address string) string
+
+	attacksMu sync.Mutex // lets one report at a time use WorkBytes
 }
 
 // HostFinder returns the compromised hosts of a period. Unless owns is nil, it considers only the hosts of this site
@@ -71,6 +81,7 @@ const (
 	// highFilter selects high and critical alerts. In queries, a higher severity is more severe, and 4 is critical.
 	highFilter    = "event.severity:>=3"
 	unitField     = "rule.metadata.fengsui_unit"
+	highLevel     = 2 // of alerts and groups, where 1 is critical
 	unitsMax      = 500
 	categoriesMax = 8
 	queryTimeout  = 8 * time.Second
@@ -94,12 +105,18 @@ type tally struct {
 	unit      *Unit // the only unit that is counted; nil for all
 
 	incidents, openTickets *paging.Top[Item]
+
+	view *daily.View // nil without daily totals
+	dailySums
+	countsGroups      bool
+	previousLacksDays bool
+	answered          map[identity.Site]bool // the sites that have answered a query in full
 }
 
 // Count returns the statistics of a period up to until, for one unit or, if unit is nil, for this site and all below
 // it. A report stores this result.
 func (c *Counter) Count(ctx context.Context, unit *Unit, p Period, until time.Time) (*Summary, error) {
-	t, err := c.count(ctx, "", unit, p, until)
+	t, err := c.count(ctx, "", unit, p, until, true /* countsGroups */)
 	if err != nil {
 		return nil, err
 	}
@@ -115,15 +132,22 @@ func (c *Counter) Count(ctx context.Context, unit *Unit, p Period, until time.Ti
 	}
 	// A unit may have got its row only for its vulnerabilities.
 	t.sortRows()
-	if c.Groups != nil {
-		t.Attacks, err = t.countAttacks(ctx)
+	if t.view == nil {
+		return &t.Summary, nil
 	}
+	t.Attacks, err = t.countAttacks(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// Reading the attacks may have shown further gaps.
+	err = t.findCoverage()
+	t.Attacks.Partial = t.Coverage.lacksGroups()
 	return &t.Summary, err
 }
 
 // CountTotals is like Count, but returns only the alerts and cases, by region and unit.
 func (c *Counter) CountTotals(ctx context.Context, unit *Unit, p Period, until time.Time) (*Summary, error) {
-	t, err := c.count(ctx, "", unit, p, until)
+	t, err := c.count(ctx, "", unit, p, until, false /* countsGroups */)
 	if err != nil {
 		return nil, err
 	}
@@ -147,6 +171,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		topOnly:     topOnly,
 		siteNames:   map[string]string{},
 		units:       map[string]*Row{},
+		answered:    map[identity.Site]bool{},
 		incidents:   newItemList(),
 		openTickets: newItemList(),
 	}
@@ -173,7 +198,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 }
 
 // count counts the alerts and cases of a scope. A unit belongs to this site, and replaces the scope.
-func (c *Counter) count(ctx context.Context, scope string, unit *Unit, p Period, until time.Time) (*tally, error) {
+func (c *Counter) count(ctx context.Context, scope string, unit *Unit, p Period, until time.Time, countsGroups bool) (*tally, error) {
 	if unit != nil {
 		scope = c.Site.String() + "!"
 	}
@@ -185,6 +210,11 @@ func (c *Counter) count(ctx context.Context, scope string, unit *Unit, p Period,
 		t.unit = unit
 		t.Unit = unit.Unit
 	}
+	t.countsGroups = countsGroups
+	t.view, err = c.openTotals(ctx, p)
+	if err != nil {
+		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
+	}
 	if err := t.countTotals(ctx); err != nil {
 		return nil, err
 	}
@@ -192,7 +222,7 @@ func (c *Counter) count(ctx context.Context, scope string, unit *Unit, p Period,
 		return nil, fmt.Errorf("%w: %w", ErrUncounted, err)
 	}
 	t.sortRows()
-	return t, nil
+	return t, t.findCoverage()
 }
 
 // countTotals counts the alerts and cases of the period.
@@ -211,7 +241,8 @@ func (t *tally) countTotals(ctx context.Context) error {
 // Selector identifies one case count in a Summary. It consists of a measure (the name of a count, such as "incidents")
 // and a time range. It may be limited to the row of one region or unit.
 type Selector struct {
-	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded"`
+	//nolint:lll // a tag cannot be wrapped
+	Measure string    `query:"measure" required:"true" enum:"weaknesses,unfixed,tickets,closed,late,incidents,major,faulty,warnings,level1,level2,level3,level4,ungraded,reported_late,report_missing,reported_falsely,report_withheld"`
 	From    time.Time `query:"from"`
 	To      time.Time `query:"to"`
 	Scope   string    `query:"scope" maxLength:"13" doc:"of a region's row"`
@@ -309,51 +340,74 @@ func (t *tally) addCase(r *cases.Row, measures []string) {
 	t.Close.add(r.Opened, r.Closed)
 }
 
-// runQuery counts the alerts that match filter and applies the aggregation, if any. A wire.Figure describes an
-// aggregation, and the answer's Figures hold its results. runQuery adds the sites that did not answer in full to
+// runQuery counts the alerts that match filter in the parts of the period that the daily totals do not answer for, and
+// applies the aggregation, if any. A wire.Figure describes an aggregation, and the answer's Figures hold its results.
+// The answer may list a site or a value once for each part. runQuery adds the sites that did not answer in full to
 // t.Missing.
-func (t *tally) runQuery(
-	ctx context.Context, filter string, from, to time.Time, aggregate *wire.Figure,
-) (a *query.Answer, err error) {
-	// Every count of alerts passes here, so none can forget the unit.
-	if t.unit != nil {
-		filter, err = t.unit.restrictFilter(filter)
+func (t *tally) runQuery(ctx context.Context, filter string, aggregate *wire.Figure) (*query.Answer, error) {
+	all := &query.Answer{Figures: &wire.Figures{}}
+	for _, part := range t.queried {
+		a, err := t.askSites(ctx, filter, part, aggregate)
 		if err != nil {
 			return nil, err
 		}
+		all.Matched += a.Matched
+		all.Sites = append(all.Sites, a.Sites...)
+		all.Figures.Values = append(all.Figures.Values, a.Figures.GetValues()...)
+		all.Figures.Steps = append(all.Figures.Steps, a.Figures.GetSteps()...)
 	}
-	a, err = t.Query(ctx, &wire.Query{
+	for _, s := range all.Sites {
+		if site := identity.Site(s.GetSite()); s.GetCompleteness() == wire.Answered {
+			t.answered[site] = true
+		} else {
+			t.addMissing(site)
+		}
+	}
+	return all, nil
+}
+
+func (t *tally) addMissing(site identity.Site) {
+	if name := t.siteName(site); !slices.Contains(t.Missing, name) {
+		t.Missing = append(t.Missing, name)
+	}
+}
+
+func (t *tally) askSites(ctx context.Context, filter string, part span, aggregate *wire.Figure) (*query.Answer, error) {
+	// Every query passes here, so none can forget the unit.
+	if t.unit != nil {
+		filter = t.unit.restrictFilter(filter)
+	}
+	return t.Query(ctx, &wire.Query{
 		Id:          []byte(rand.Text()[:wire.IDBytes]),
 		Asker:       t.Site.String(),
 		Scope:       t.top.String(),
 		Subtree:     !t.topOnly,
 		Expr:        filter,
-		Since:       from.UnixNano(),
-		Until:       to.UnixNano(),
+		Since:       part.from.UnixNano(),
+		Until:       part.to.UnixNano(),
 		Figure:      aggregate,
 		BudgetBytes: wire.QueryBytesMax,
 		RemainingMs: uint32(queryTimeout.Milliseconds()),
 	})
-	if err != nil {
-		return nil, err
-	}
-	for _, s := range a.Sites {
-		name := cmp.Or(t.siteNames[s.GetSite()], s.GetSite())
-		if s.GetCompleteness() != wire.Answered && !slices.Contains(t.Missing, name) {
-			t.Missing = append(t.Missing, name)
-		}
-	}
-	return a, nil
 }
 
 // countAlerts counts all alerts and the high ones, in total, by region and by unit, and then the high ones by day.
 func (t *tally) countAlerts(ctx context.Context) error {
+	if err := t.addDailyTotals(ctx); err != nil {
+		return err
+	}
+	if err := t.findUndelivered(ctx); err != nil {
+		return err
+	}
 	for measure, filter := range map[string]string{Alerts: "*", High: highFilter} {
-		a, err := t.runQuery(ctx, filter, t.Period.From, t.Until, &wire.Figure{Field: unitField, Top: unitsMax})
+		a, err := t.runQuery(ctx, filter, &wire.Figure{Field: unitField, Top: unitsMax})
 		if err != nil {
 			return err
 		}
-		t.Total[measure] = int64(a.Matched)
+		t.Total[measure] += int64(a.Matched)
+		for _, row := range t.Regions {
+			row.Counts[measure] += 0 // scripts find the measure also in a region without alerts
+		}
 		for _, s := range a.Sites {
 			t.regionCounts(identity.Site(s.GetSite()))[measure] += int64(s.GetMatched())
 		}
@@ -367,45 +421,81 @@ func (t *tally) countAlerts(ctx context.Context) error {
 			unit.Counts[measure] += int64(v.GetCount())
 		}
 	}
-	if start := t.retentionStart(); t.Period.From.Before(start) {
-		t.RetainedSince = start.Format(time.DateOnly)
+	if t.queriesExpiredAlerts() {
+		t.RetainedSince = t.RetentionStart().Format(time.DateOnly)
 	}
 	return t.countDays(ctx)
 }
 
-// retentionStart returns the time before which alerts may have expired.
-func (c *Counter) retentionStart() time.Time {
+// RetentionStart returns the time before which alerts may have expired.
+func (c *Counter) RetentionStart() time.Time {
 	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays)
+}
+
+func (t *tally) queriesExpiredAlerts() bool {
+	return len(t.queried) > 0 && t.queried[0].from.Before(t.RetentionStart())
 }
 
 // countCategoriesAndPrevious finds the most frequent alert categories and counts the alerts of the previous period.
 func (t *tally) countCategoriesAndPrevious(ctx context.Context) error {
-	a, err := t.runQuery(ctx, "*", t.Period.From, t.Until, &wire.Figure{Field: "rule.category", Top: categoriesMax})
+	// A category that is rare in the queried part may be frequent in the whole period.
+	const queriedCategoriesMax = 200
+	a, err := t.runQuery(ctx, "*", &wire.Figure{Field: "rule.category", Top: queriedCategoriesMax})
 	if err != nil {
 		return err
 	}
 	for _, v := range a.Figures.GetValues() {
-		if v.GetValue() != "" {
-			t.Categories = append(t.Categories, Value{Name: v.GetValue(), Count: int64(v.GetCount())})
-		}
+		t.categories[v.GetValue()] += int64(v.GetCount())
 	}
-	// Compare only if the previous period is still fully retained. Otherwise expired alerts would look like an
-	// increase.
-	if from, to := t.Period.previousRange(t.Until); from.After(t.retentionStart()) {
-		a, err = t.runQuery(ctx, "*", from, to, nil)
-		if err != nil {
-			return err
-		}
-		t.PreviousAlerts = int64(a.Matched)
+	t.Categories = listMostFrequent(t.categories)
+	return t.countPrevious(ctx)
+}
+
+// newPreviousTally returns an empty tally for as much of the previous period as has passed of this one.
+func (t *tally) newPreviousTally() (*tally, error) {
+	from, to := t.Period.previousRange(t.Until)
+	period := periodAt(t.Period.Kind, from)
+	if t.Period.Kind == DayRange {
+		// A range of days is named FIRST_LAST. The previous range ends on the day before this one begins.
+		period = periodNamed(from.Format(time.DateOnly)+"_"+t.Period.From.Add(-day).Format(time.DateOnly), t.Until)
 	}
-	return nil
+	previous, err := t.newTally(t.Scope, period, to)
+	if err != nil {
+		return nil, err
+	}
+	previous.view = t.view
+	previous.unit = t.unit
+	return previous, nil
+}
+
+func (t *tally) countPrevious(ctx context.Context) error {
+	previous, err := t.newPreviousTally()
+	if err != nil {
+		return err
+	}
+	if err := previous.addDailyTotals(ctx); err != nil {
+		return err
+	}
+	// Expired alerts would look like an increase.
+	if previous.queriesExpiredAlerts() {
+		t.previousLacksDays = true
+		return nil
+	}
+	a, err := previous.runQuery(ctx, "*", nil)
+	if err != nil {
+		return err
+	}
+	t.PreviousAlerts = previous.Total[Alerts] + int64(a.Matched)
+	err = previous.findCoverage()
+	t.previousLacksDays = previous.Coverage != nil && previous.Coverage.Incomparable
+	return err
 }
 
 // countDays counts the high and critical alerts of each day.
 func (t *tally) countDays(ctx context.Context) error {
 	// Shift the one-day buckets so that they start at midnight in the period's time zone.
 	_, utcOffset := t.Period.From.Zone()
-	a, err := t.runQuery(ctx, highFilter, t.Period.From, t.Until, &wire.Figure{
+	a, err := t.runQuery(ctx, highFilter, &wire.Figure{
 		Step:   int64(day),
 		Offset: -int64(utcOffset) * int64(time.Second),
 	})
@@ -414,10 +504,11 @@ func (t *tally) countDays(ctx context.Context) error {
 	}
 	counts := map[int64]int64{}
 	for _, s := range a.Figures.GetSteps() {
-		counts[s.GetAt()] = int64(s.GetCount())
+		counts[s.GetAt()] += int64(s.GetCount())
 	}
 	for at := t.Period.From; at.Before(t.Until); at = at.Add(day) {
-		t.Days = append(t.Days, Value{Name: at.Format("01-02"), Count: counts[at.UnixNano()]})
+		levels := t.alertsByDay[daily.DayOf(at)]
+		t.Days = append(t.Days, Value{Name: at.Format("01-02"), Count: counts[at.UnixNano()] + levels[0] + levels[1]})
 	}
 	return nil
 }

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 	"time"
-
-	"fengsui/node/soc/triage"
 )
 
 // Statistics returns the statistics of a period within a scope, with each region's current vulnerabilities. A scope is
@@ -15,7 +13,7 @@ import (
 // subtree. The regions are the scope's top site alone, and each of its children with the sites below that child.
 // Counting stops at until, or at the end of the period if that is earlier.
 func (c *Counter) Statistics(ctx context.Context, scope string, p Period, until time.Time) (*Summary, error) {
-	t, err := c.count(ctx, scope, nil, p, until)
+	t, err := c.count(ctx, scope, nil, p, until, false /* countsGroups */)
 	if err != nil {
 		return nil, err
 	}
@@ -61,7 +59,7 @@ func (t *tally) countVulnerabilities() error {
 // Overview holds a period's statistics for managers. It compares them with the previous period, and shows for each
 // region how its alerts were handled and its security posture score.
 //
-// Now is the requested period. Its total and regions include the measures that countWorkload adds. Before covers the
+// Now is the requested period. Its total and regions include the measures of alert groups. Before covers the
 // same elapsed time of the previous period, and has no vulnerabilities and no rows for units (member organizations).
 // Score is the current posture score of the whole scope, and is nil if the scope has no assets.
 type Overview struct {
@@ -74,36 +72,30 @@ type Overview struct {
 	Loading bool           `json:"loading,omitempty" doc:"with no_wait: the alert groups are not counted yet; ask again"`
 }
 
-// Overview counts a period and the one before it within a scope. With noWait, it leaves out the alert groups if they
-// first have to be loaded.
+// Overview counts a period and the one before it within a scope. With noWait, the result is marked as loading while
+// the daily totals are being filled.
 func (c *Counter) Overview(ctx context.Context, scope string, p Period, until time.Time, noWait bool) (*Overview, error) {
-	current, err := c.count(ctx, scope, nil, p, until)
+	current, err := c.count(ctx, scope, nil, p, until, true /* countsGroups */)
 	if err != nil {
 		return nil, err
 	}
-	from, to := p.previousRange(current.Until)
-	previousPeriod := periodAt(p.Kind, from)
-	if p.Kind == DayRange {
-		// A range of days is named FIRST_LAST. The previous range ends on the day before p begins.
-		previousPeriod = periodNamed(from.Format(time.DateOnly)+"_"+p.From.Add(-day).Format(time.DateOnly), until)
-	}
-	previous, err := c.newTally(scope, previousPeriod, to)
+	previous, err := current.newPreviousTally()
 	if err != nil {
 		return nil, err
 	}
+	previous.countsGroups = true
 	if err := previous.countTotals(ctx); err != nil {
 		return nil, err
 	}
 	// Missing lists the sites that did not answer in full.
 	slices.Sort(previous.Missing)
+	if err := previous.findCoverage(); err != nil {
+		return nil, err
+	}
 	o := &Overview{Scores: map[string]int{}}
 	for _, t := range []*tally{current, previous} {
-		workloads, err := t.countWorkload(ctx, noWait)
-		if err != nil {
-			return nil, fmt.Errorf("count the alert groups of %s: %w", t.Period.Name, err)
-		}
-		o.Partial = o.Partial || workloads.Partial
-		o.Loading = o.Loading || workloads.Loading
+		o.Partial = o.Partial || t.Coverage.lacksGroups()
+		o.Loading = o.Loading || noWait && t.Coverage.HasGap(GapCounting)
 	}
 	if err := o.addScores(ctx, current); err != nil {
 		return nil, fmt.Errorf("score the posture: %w", err)
@@ -111,27 +103,6 @@ func (c *Counter) Overview(ctx context.Context, scope string, p Period, until ti
 	err = current.countVulnerabilities()
 	o.Now, o.Before = current.Summary, previous.Summary
 	return o, err
-}
-
-// countWorkload adds the measures of alert handling to the total and the regions: all alert groups, the unassigned
-// ones, those that a user has acted on (Taken), and how long those had waited in total (TakeSeconds).
-func (t *tally) countWorkload(ctx context.Context, noWait bool) (triage.Workloads, error) {
-	if !t.Until.After(t.Period.From) {
-		return triage.Workloads{}, nil
-	}
-	all, err := t.Workload(ctx, triage.Filter{Scope: triage.Scope(t.Scope), From: t.Period.From, To: t.Until, NoWait: noWait})
-	for _, site := range slices.Sorted(maps.Keys(all.Sites)) {
-		w := all.Sites[site]
-		for _, counts := range []Counts{t.Total, t.regionCounts(site)} {
-			counts[Groups] += int64(w.Groups)
-			counts[CriticalGroups] += int64(w.Levels[0])
-			counts[HighGroups] += int64(w.Levels[1])
-			counts[Unassigned] += int64(w.Unassigned)
-			counts[Taken] += int64(w.ActedOn)
-			counts[TakeSeconds] += w.WaitSeconds
-		}
-	}
-	return all, err
 }
 
 func (o *Overview) addScores(ctx context.Context, t *tally) (err error) {

@@ -14,6 +14,8 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/stats/daily"
+	"fengsui/node/soc/stats/daily/dailytest"
 	"fengsui/node/soc/triage"
 )
 
@@ -70,13 +72,6 @@ func tree(now time.Time) *Counter {
 		}
 		return nil
 	}
-	c.Workload = func(_ context.Context, f triage.Filter) (triage.Workloads, error) {
-		all := triage.Workloads{Sites: map[identity.Site]triage.Workload{}}
-		for site, n := range in(string(f.Scope)) {
-			all.Sites[site] = triage.Workload{Groups: 3 * n, Unassigned: 2 * n, ActedOn: n, WaitSeconds: int64(60 * n)}
-		}
-		return all, nil
-	}
 	c.CountVulnerabilities = func(scope string) (open, fixed int, _ error) {
 		for _, n := range in(scope) {
 			open, fixed = open+n, fixed+2*n
@@ -90,6 +85,22 @@ func tree(now time.Time) *Counter {
 		return new(90 + len(in(scope))), nil
 	}
 	return c
+}
+
+// addGroups gives a counter daily totals. On the day of at, two counties each have 1110 open groups and 555 that were
+// taken after a minute.
+func addGroups(t *testing.T, c *Counter, at time.Time, options ...func(*daily.Config)) {
+	totals := dailytest.New(t, c.Site, options...)
+	for i := range 3330 {
+		g := dailytest.NewAttack([]identity.Site{"440106", "440111"}[i%2], at.Add(-time.Hour), 3, fmt.Sprintf("58.0.%d.%d", i/250, i%250))
+		totals.Raise(g, "")
+		if i%3 == 0 {
+			totals.Decide(g, triage.Handling{State: triage.StateTaken, RespondedAt: g.First.Add(time.Minute)})
+		}
+	}
+	totals.Raise(dailytest.NewAttack("440106", at.Add(time.Hour), 3, "192.0.2.1"), "") // too late to count
+	c.Totals = totals.Service
+	c.Presence = totals.Presence
 }
 
 // wednesday is noon in the middle of last week.
@@ -144,6 +155,7 @@ func TestFindingsOfASiteThatLeftHaveARow(t *testing.T) {
 func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 	now := wednesday()
 	c := tree(now)
+	addGroups(t, c, now)
 	o, err := c.Overview(t.Context(), "", periodAt(Week, now), now, false)
 	if err != nil {
 		t.Fatal(err)
@@ -179,19 +191,13 @@ func TestOverviewComparesWithAsMuchOfThePeriodBefore(t *testing.T) {
 func TestAnOverviewThatDoesNotWaitSaysThatGroupsAreLoading(t *testing.T) {
 	now := wednesday()
 	c := tree(now)
-	loaded := c.Workload
-	c.Workload = func(ctx context.Context, f triage.Filter) (triage.Workloads, error) {
-		if isPrevious := f.To.Before(now); f.NoWait && isPrevious {
-			return triage.Workloads{Partial: true, Loading: true}, nil
-		}
-		return loaded(ctx, f)
-	}
+	addGroups(t, c, now, func(cfg *daily.Config) { cfg.AlertsPerPass = 100 })
 	for _, noWait := range []bool{true, false} {
 		o, err := c.Overview(t.Context(), "", periodAt(Week, now), now, noWait)
 		if err != nil {
 			t.Fatal(err)
 		}
-		if o.Loading != noWait || o.Partial != noWait || o.Before.Total[Alerts] == 0 {
+		if o.Loading != noWait || !o.Partial || o.Before.Total[Alerts] == 0 {
 			t.Errorf("noWait %v: loading %v, partial %v, %d earlier alerts", noWait, o.Loading, o.Partial, o.Before.Total[Alerts])
 		}
 	}

@@ -1,9 +1,9 @@
 // Package stats counts a period's alerts, vulnerabilities, tickets, incidents and warnings, by region and by unit. A
 // unit is an organisation that a site looks after. Tickets, incidents and warnings are collectively called cases.
 //
-// The package keeps no counters of its own. It counts alerts by querying this site and the sites below it, with the
-// same queries that a user runs in the search. It counts cases by iterating over their list. A user can therefore look
-// up the items behind each number, and the result names the sites that did not answer. Drills (exercises) and dismissed
+// The alerts of whole days, and all alert groups, come from the totals of package daily. The alerts of a day in progress
+// are queried from this site and the sites below it, as a user does in the search. Cases are counted by iterating over
+// their list. The result names the days and sites without data in its [Coverage]. Drills (exercises) and dismissed
 // cases do not count. Package report writes the text about the numbers.
 //
 // A Counter is safe for concurrent use.
@@ -44,9 +44,18 @@ const (
 	Groups         = "groups"          // alert groups
 	CriticalGroups = "critical_groups" // alert groups of the level critical
 	HighGroups     = "high_groups"     // alert groups of the level high, without the critical ones
+	Hits           = "hits"            // matches of all alert groups, folded repeats included
 	Unassigned     = "unassigned"      // alert groups without an assignee
 	Taken          = "taken"           // alert groups that a user has acted on
 	TakeSeconds    = "take_seconds"    // total time that the Taken groups waited for a user to act
+)
+
+// The faults of Misreported. An incident counts towards each that it has.
+const (
+	ReportedLate    = "reported_late"
+	ReportMissing   = "report_missing"
+	ReportedFalsely = "reported_falsely"
+	ReportWithheld  = "report_withheld"
 )
 
 func levelOf(r *cases.Row) string {
@@ -86,11 +95,19 @@ func measuresOf(r *cases.Row) (list []string) {
 	count(levelOf(r), incident)
 	count(Major, incident && (r.Level.Rank == 1 || r.Level.Rank == 2))
 	// ReportingStats counts the reports about the incident that were late, missing, false or withheld.
-	count(Misreported,
-		incident &&
-			slices.ContainsFunc(r.ReportingStats, func(c cases.ReportingStats) bool {
-				return c.Late+c.Missing+c.False+c.Withheld > 0
-			}))
+	var faults cases.ReportingStats
+	for _, c := range r.ReportingStats {
+		faults.Late += c.Late
+		faults.Missing += c.Missing
+		faults.False += c.False
+		faults.Withheld += c.Withheld
+	}
+	count(Misreported, incident && faults.Late+faults.Missing+faults.False+faults.Withheld > 0)
+	// An overdue report is only late for as long as the incident is open, because it can still be made.
+	count(ReportedLate, incident && (faults.Late > 0 || faults.Missing > 0 && open))
+	count(ReportMissing, incident && faults.Missing > 0 && !open)
+	count(ReportedFalsely, incident && faults.False > 0)
+	count(ReportWithheld, incident && faults.Withheld > 0)
 	// A warning counts only once it has been verified or graded, which sets Answered.
 	count(Warnings, r.Kind == cases.KindWarning && !r.Answered.IsZero())
 	return list
@@ -132,6 +149,7 @@ type Summary struct {
 
 	CompromisedHosts *CompromisedHosts `json:"compromised_hosts,omitempty" doc:"only in reports, and not in those of earlier releases"`
 	Attacks          *Attacks          `json:"attacks,omitempty" doc:"likewise"`
+	Coverage         *Coverage         `json:"coverage,omitempty" doc:"absent in the reports of earlier releases"`
 	Unit             cases.Unit        `json:"unit,omitzero" doc:"the only unit that is counted; absent: all"`
 }
 
@@ -142,6 +160,7 @@ type Row struct {
 	Scope  string `json:"scope,omitempty" doc:"of a region, for the search"`
 	Filter string `json:"filter,omitempty" doc:"of a unit: finds its alerts"`
 	Counts Counts `json:"counts"`
+	NoData bool   `json:"no_data,omitempty" doc:"no site of the region has data of the period"`
 }
 
 // Value is a named count, such as the alerts of one day or one category.
@@ -214,6 +233,7 @@ type Check struct {
 	Differences []Difference `json:"differ,omitempty"`
 	TotalsAgree bool         `json:"ties" doc:"regions and units each add up to the total"`
 	Missing     []string     `json:"missing,omitempty" doc:"sites that did not answer this time"`
+	Gaps        []Gap        `json:"gaps,omitempty" doc:"days and sites without data, which the check cannot confirm"`
 }
 
 // Difference is a number that has changed.
@@ -227,6 +247,9 @@ type Difference struct {
 // Compare compares every count with that of newer statistics.
 func (s *Summary) Compare(newer *Summary) Check {
 	c := Check{TotalsAgree: s.addsUp(s.Regions) && s.addsUp(s.Units), Missing: newer.Missing}
+	if newer.Coverage != nil {
+		c.Gaps = newer.Coverage.Gaps
+	}
 	compare := func(row string, was, is Counts) {
 		for _, m := range Measures() {
 			c.Compared++

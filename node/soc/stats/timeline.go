@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"fengsui/cascade/wire"
+	"fengsui/node/soc/stats/daily"
 )
 
 // Interval holds the alerts of one hour, day or month by level.
@@ -42,11 +43,18 @@ func (t *tally) countTimeline(ctx context.Context) ([]Interval, error) {
 			timeline = append(timeline, Interval{Name: name})
 		}
 		intervalOfStep[at.UnixNano()] = len(timeline) - 1
+		counted := t.alertsByDay[daily.DayOf(at)]
+		if step == time.Hour {
+			counted = t.alertsByHour[at.Hour()]
+		}
+		for level, count := range counted {
+			timeline[len(timeline)-1].Levels[level] += count
+		}
 	}
 	_, utcOffset := t.Period.From.In(Beijing()).Zone()
 	for level, filter := range levelFilters {
 		aggregate := &wire.Figure{Step: int64(step), Offset: -int64(utcOffset) * int64(time.Second) % int64(step)}
-		answer, err := t.runQuery(ctx, filter, t.Period.From, t.Until, aggregate)
+		answer, err := t.runQuery(ctx, filter, aggregate)
 		if err != nil {
 			return nil, err
 		}

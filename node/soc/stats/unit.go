@@ -64,8 +64,12 @@ func (u *Unit) Owns(address netip.Addr) bool { return u.directory.UnitAt(address
 
 // ownerOf returns the ID of the unit that owns an address. It is empty if none does, or if the text is no address.
 func (u *Unit) ownerOf(text string) string {
-	address, err := netip.ParseAddr(text)
-	if err != nil {
+	address, _ := netip.ParseAddr(text)
+	return u.findOwner(address)
+}
+
+func (u *Unit) findOwner(address netip.Addr) string {
+	if !address.IsValid() {
 		return ""
 	}
 	return u.directory.UnitAt(address.Unmap())
@@ -93,17 +97,18 @@ func (u *Unit) HideOthers(text string) string {
 }
 
 // restrictFilter limits a filter of alerts to those that the site has labelled with the unit's name.
-func (u *Unit) restrictFilter(filter string) (string, error) {
+func (u *Unit) restrictFilter(filter string) string {
+	if filter == "*" {
+		return formatUnitFilter(u.Name)
+	}
+	return formatUnitFilter(u.Name) + " " + filter
+}
+
+func formatUnitFilter(name string) string {
 	// The label is stored as a JSON list.
 	var list strings.Builder
 	encoder := json.NewEncoder(&list)
 	encoder.SetEscapeHTML(false)
-	if err := encoder.Encode([]string{u.Name}); err != nil {
-		return "", err
-	}
-	own := fmt.Sprintf("%s:=%q", unitField, strings.TrimSpace(list.String()))
-	if filter == "*" {
-		return own, nil
-	}
-	return own + " " + filter, nil
+	_ = encoder.Encode([]string{name}) // a list of strings can always be encoded
+	return fmt.Sprintf("%s:=%q", unitField, strings.TrimSpace(list.String()))
 }

@@ -73,6 +73,13 @@ func (svc *Service) Attacks(ctx context.Context, me Person, f Filter) (Attacks, 
 	if err != nil {
 		return Attacks{}, err
 	}
+	f.wanted, err = svc.newListFilter(me, f)
+	if err != nil {
+		return Attacks{}, err
+	}
+	if f.wanted != nil {
+		f.wanted.isExhaustive = false // the other groups of its attacks may be missing
+	}
 	groups, listing, err := svc.groupsInPeriod(ctx, &f, now)
 	if err != nil {
 		return Attacks{}, err

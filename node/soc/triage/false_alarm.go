@@ -172,7 +172,7 @@ func (svc *Service) PreviewFalseAlarm(
 			firstOfRule = append(firstOfRule, g)
 		}
 	}
-	groups, period, err := svc.groupsOfLastDays(ctx, "", q.Days, now)
+	groups, period, err := svc.groupsOfLastDays(ctx, "", q.Days, now, newRuleFilter(firstOfRule))
 	if err != nil {
 		return FalseAlarmImpact{}, err
 	}

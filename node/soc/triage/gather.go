@@ -272,10 +272,12 @@ func mergeWithStored(inMemory, stored *Group) *Group {
 type coverage struct {
 	completeSince time.Time // zero if no group is missing
 	isLoading     bool      // a later result will have more
+	isFiltered    bool      // groups that fail the caller's filter may be missing
 }
 
 // gather returns a superset of the groups in a filter's scope between the times from and to. It reads the event store
-// only for the time before the horizon of the in-memory groups.
+// only for the time before the horizon of the in-memory groups. If the store has too many, the older days are searched
+// for those that f.wanted selects.
 func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (groups []*Group, c coverage, err error) {
 	load := svc.older.load
 	if f.NoWait {
@@ -291,7 +293,7 @@ func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (
 	if f.OnlyInMemory || c.isLoading {
 		return groups, c, nil
 	}
-	stored, err := load(ctx, newStoreQuery(f.Scope, from, timeutil.Earlier(to, horizon)))
+	stored, err := load(ctx, newStoreQuery(f.Scope, from, timeutil.Earlier(to, horizon)), nil)
 	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are still shown
 		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
 	}
@@ -299,8 +301,22 @@ func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (
 		c.isLoading = err == nil
 		return groups, c, nil
 	}
+	groups = stored.mergeInto(groups)
 	if stored.isComplete() {
-		c = coverage{}
+		return groups, coverage{}, nil
 	}
-	return stored.mergeInto(groups), c, nil
+	c.completeSince = timeutil.Earlier(horizon, stored.cutBefore)
+	filter := cmp.Or(f.wanted, newUrgentFilter())
+	rest, err := load(ctx, stored.selectRest(filter), filter)
+	if err != nil && ctx.Err() == nil {
+		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
+	}
+	if rest == nil {
+		c.isLoading = err == nil
+		return groups, c, nil
+	}
+	if filter.isExhaustive {
+		c = coverage{completeSince: rest.cutBefore, isFiltered: true}
+	}
+	return rest.mergeInto(groups), c, nil
 }

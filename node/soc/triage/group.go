@@ -2,6 +2,7 @@ package triage
 
 import (
 	"cmp"
+	"encoding/hex"
 	"fmt"
 	"math/bits"
 	"strings"
@@ -105,9 +106,29 @@ type ID string
 
 // ComputeID returns the ID for g's site, day and key. Groups with the same ID are parts of one group, and mergeGroups
 // combines them.
-func (g *Group) ComputeID() ID {
-	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q%q%q%q%q%q", g.Detector, g.Rule, g.Indicator, g.Entity, g.Source, g.Target))
-	return ID(fmt.Sprintf("%s-%s-%x", g.Origin, g.Last.UTC().Add(DayOffset).Format(dayLayout), sum[:hashBytes]))
+func (g *Group) ComputeID() ID { return NewID(g.Origin, g.Last, g.ComputeDigest()) }
+
+// Digest tells the groups of one site and day apart.
+type Digest [hashBytes]byte
+
+// ComputeDigest returns the digest of a group's key.
+func (k *GroupKey) ComputeDigest() Digest {
+	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q%q%q%q%q%q", k.Detector, k.Rule, k.Indicator, k.Entity, k.Source, k.Target))
+	return Digest(sum[:hashBytes])
+}
+
+// NewID returns the ID of a site's group on the day of at.
+func NewID(site identity.Site, at time.Time, digest Digest) ID {
+	return ID(site.String() + "-" + at.UTC().Add(DayOffset).Format(dayLayout) + "-" + hex.EncodeToString(digest[:]))
+}
+
+// ParseDigest returns the digest in an ID, or false if the ID is malformed.
+func (id ID) ParseDigest() (Digest, bool) {
+	digest, err := hex.DecodeString(string(id[strings.LastIndexByte(string(id), '-')+1:]))
+	if err != nil || len(digest) != hashBytes {
+		return Digest{}, false
+	}
+	return Digest(digest), true
 }
 
 // mergeGroups merges two parts of a group; a may be nil. Groups are shared among readers, so neither part is modified.

@@ -97,11 +97,11 @@ func (g *Group) ruleRef() ruleRef { return ruleRef{g.Detector, cmp.Or(g.Rule, g.
 
 // groupsOfLastDays returns the groups of a scope in the last days, and a listing with that period filled in.
 func (svc *Service) groupsOfLastDays(
-	ctx context.Context, scope Scope, days int, now time.Time,
+	ctx context.Context, scope Scope, days int, now time.Time, wanted *groupFilter,
 ) ([]*Group, Listing, error) {
 	days = cmp.Or(days, defaultImpactDays)
 	if days < 1 || days > maxImpactDays {
 		return nil, Listing{}, fmt.Errorf("%w: days must be between 1 and %d", ErrInvalid, maxImpactDays)
 	}
-	return svc.groupsInPeriod(ctx, &Filter{Scope: scope, From: now.Add(-time.Duration(days) * day)}, now)
+	return svc.groupsInPeriod(ctx, &Filter{Scope: scope, From: now.Add(-time.Duration(days) * day), wanted: wanted}, now)
 }

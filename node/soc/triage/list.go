@@ -82,6 +82,8 @@ type Filter struct {
 	// OnlyInMemory leaves out the groups that only the event store has, which at a province take many seconds to read.
 	// It is for callers that only add alerts to something else.
 	OnlyInMemory bool
+
+	wanted *groupFilter // the groups that matter if the period has too many; nil: the urgent ones
 }
 
 // SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
@@ -122,6 +124,8 @@ type Listing struct {
 	To      time.Time          `json:"to"`
 	Partial time.Time          `json:"partial,omitzero" doc:"before this moment groups are missing: they are too many, or the event store does not answer"`
 	Loading bool               `json:"loading,omitempty" doc:"with no_wait: groups are still being loaded, so ask again"`
+
+	FacetsPartial bool `json:"facets_partial,omitempty" doc:"the facets' values that are not selected count only the newest groups"`
 
 	Folded  map[ID][]Group `json:"folded,omitempty" doc:"with fold: the other groups of each row, by the id of its first"`
 	Buckets []Bucket       `json:"buckets,omitempty" doc:"with by"`
@@ -190,6 +194,10 @@ func (r row) groupWithStatus(now time.Time) Group {
 // selectRows returns the groups that match a filter, and a listing with their statistics.
 func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now time.Time) ([]row, Listing, error) {
 	matcher, err := newMatcher(me, f)
+	if err != nil {
+		return nil, Listing{}, err
+	}
+	f.wanted, err = svc.newListFilter(me, *f)
 	if err != nil {
 		return nil, Listing{}, err
 	}
@@ -289,10 +297,11 @@ func (svc *Service) groupsInPeriod(
 	}
 	out.Partial = covered.completeSince
 	out.Loading = covered.isLoading
+	out.FacetsPartial = covered.isFiltered
 	// One pass does both, because few groups are in the processor's cache.
 	var proofs []*Group
 	for _, g := range superset {
-		if g.provesCompromise() {
+		if g.ProvesCompromise() {
 			proofs = append(proofs, g)
 		}
 		// This passes f.To rather than out.To, because hasAlertsIn treats a period without an end differently.

@@ -93,20 +93,27 @@ func (svc *Service) filterGroups(m *matcher, groups []*Group, now time.Time, onM
 func (svc *Service) filterByContent(m *matcher, groups []*Group) []*Group {
 	f := m.filter
 	// A province has so many groups that each pass over them takes a tenth of a second.
-	if f.MinCount == 0 && len(f.IDs) == 0 && cmp.Or(f.Source, f.Target, f.Bucket, f.Text, f.System) == "" {
+	if !f.hasContentConditions() {
 		return groups
 	}
 	systemOf := svc.systemFinder()
 	return slices.DeleteFunc(groups, func(g *Group) bool {
-		keep := g.Count >= f.MinCount &&
-			inNetwork(m.source, g.Source) &&
-			inNetwork(m.target, g.Target) &&
-			(len(f.IDs) == 0 || slices.Contains(f.IDs, string(g.ID))) &&
-			(m.inBucket == nil || m.inBucket(g)) &&
-			m.matchesText(g) &&
-			(f.System == "" || systemOf(g) == f.System)
+		keep := g.Count >= f.MinCount && m.matchesContent(g) && (f.System == "" || systemOf(g) == f.System)
 		return !keep
 	})
+}
+
+func (f *Filter) hasContentConditions() bool {
+	return f.MinCount > 0 || len(f.IDs) > 0 || cmp.Or(f.Source, f.Target, f.Bucket, f.Text, f.System) != ""
+}
+
+// matchesContent applies the conditions that a part of a group can answer: source, target, IDs, bucket and text.
+func (m *matcher) matchesContent(g *Group) bool {
+	return inNetwork(m.source, g.Source) &&
+		inNetwork(m.target, g.Target) &&
+		(len(m.filter.IDs) == 0 || slices.Contains(m.filter.IDs, string(g.ID))) &&
+		(m.inBucket == nil || m.inBucket(g)) &&
+		m.matchesText(g)
 }
 
 // matchesText reports whether the group matches every search term.

@@ -74,7 +74,7 @@ type ruleTotals struct {
 // NoisyRules returns the rules with the most groups, each with a proposed remedy.
 func (svc *Service) NoisyRules(ctx context.Context, q NoisyQuery, findings *Findings) (NoisyRules, error) {
 	now := time.Now().UTC()
-	groups, period, err := svc.groupsOfLastDays(ctx, q.Scope, q.Days, now)
+	groups, period, err := svc.groupsOfLastDays(ctx, q.Scope, q.Days, now, nil)
 	if err != nil {
 		return NoisyRules{}, err
 	}

@@ -109,7 +109,7 @@ type slowStore struct {
 	delay time.Duration
 }
 
-func (s slowStore) Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, emit func(*Group)) error {
+func (s slowStore) Stored(ctx context.Context, scope Selection, from, to time.Time, limit int, emit func(*Group)) error {
 	task.Sleep(ctx, s.delay)
 	return s.office.Stored(ctx, scope, from, to, limit, emit)
 }

@@ -40,8 +40,8 @@ func (g *Group) correlateRoles() correlate.Roles {
 	return correlate.Roles{Attacker: side(g.Attacker), Victim: side(g.Victim), Outcome: g.Outcome}
 }
 
-// followUpWindow is how long after an attempt a success between the same two hosts counts as its result.
-const followUpWindow = 10 * time.Minute
+// FollowUpWindow is how long after an attempt a success between the same two hosts counts as its result.
+const FollowUpWindow = 10 * time.Minute
 
 // pair is an attacker and a victim at one site.
 type pair struct {
@@ -51,31 +51,31 @@ type pair struct {
 
 func (g *Group) pair() pair { return pair{g.Origin, g.Attacker, g.Victim} }
 
-// canStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
+// CanStillSucceed reports whether later alerts may show that the group's attempt succeeded. That excludes scans, and
 // honeypots, which are never compromised.
-func (g *Group) canStillSucceed() bool {
+func (g *Group) CanStillSucceed() bool {
 	const honeypotDetector = "decoy"
 	hasBothParties := g.Attacker != "" && g.Victim != ""
 	isScanOrHoneypot := g.Stage == correlate.Reconnaissance || g.Detector == honeypotDetector
 	return g.Outcome == alert.OutcomeAttempt && hasBothParties && !isScanOrHoneypot
 }
 
-// provesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
+// ProvesCompromise reports whether a group shows that its attacker got in: its outcome says so, or the victim calls
 // back. A threat intelligence match is not a callback, because a listed address is contacted for many reasons.
-func (g *Group) provesCompromise() bool {
+func (g *Group) ProvesCompromise() bool {
 	// Control is the command-and-control stage of an attack.
 	callsBack := g.Stage == correlate.Control && g.Victim == g.Source && g.Detector != alert.Intel
 	return g.Attacker != "" && g.Victim != "" && (g.Outcome == alert.OutcomeSucceeded || callsBack)
 }
 
-// withOutcomeFrom returns a copy of g marked as succeeded, if one of proofs follows g within followUpWindow. A proof is
-// a group for which provesCompromise is true; the earliest one is recorded. Without such a proof it returns g itself. g
+// withOutcomeFrom returns a copy of g marked as succeeded, if one of proofs follows g within FollowUpWindow. A proof is
+// a group for which ProvesCompromise is true; the earliest one is recorded. Without such a proof it returns g itself. g
 // is never modified, because groups are shared among readers.
 func (g *Group) withOutcomeFrom(proofs []*Group) *Group {
 	var earliestProof *Group
 	for _, p := range proofs {
-		// The proof must not end before the attempt begins, and must begin within followUpWindow of the attempt's end.
-		follows := p.ID != g.ID && p.pair() == g.pair() && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= followUpWindow
+		// The proof must not end before the attempt begins, and must begin within FollowUpWindow of the attempt's end.
+		follows := p.ID != g.ID && p.pair() == g.pair() && !p.Last.Before(g.First) && p.First.Sub(g.Last) <= FollowUpWindow
 		if follows && (earliestProof == nil || p.First.Before(earliestProof.First)) {
 			earliestProof = p
 		}
@@ -97,7 +97,7 @@ const proofsMax = 64
 func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 	var compromises []*Group
 	for _, g := range proofCandidates {
-		if g.provesCompromise() {
+		if g.ProvesCompromise() {
 			compromises = append(compromises, g)
 		}
 	}
@@ -115,7 +115,7 @@ func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 		}
 	}
 	for i, g := range groups {
-		if samePair := proofs[g.keys.pair]; samePair != nil && g.canStillSucceed() {
+		if samePair := proofs[g.keys.pair]; samePair != nil && g.CanStillSucceed() {
 			groups[i] = g.withOutcomeFrom(samePair)
 		}
 	}
@@ -124,8 +124,8 @@ func (svc *Service) upgradeOutcomes(groups, proofCandidates []*Group) error {
 
 // possibleProofs returns a superset of the groups that may prove that g succeeded.
 func (svc *Service) possibleProofs(ctx context.Context, g *Group) ([]*Group, error) {
-	// A group holds the alerts of one day. Search from the start of g's day until followUpWindow after its last alert.
+	// A group holds the alerts of one day. Search from the start of g's day until FollowUpWindow after its last alert.
 	// The suffix "!" limits the scope to the site itself, without the sites below it.
-	groups, _, err := svc.gather(ctx, &Filter{Scope: Scope(g.Origin + "!")}, dayOf(g.Last), g.Last.Add(followUpWindow))
+	groups, _, err := svc.gather(ctx, &Filter{Scope: Scope(g.Origin + "!")}, dayOf(g.Last), g.Last.Add(FollowUpWindow))
 	return slices.DeleteFunc(groups, func(other *Group) bool { return other.pair() != g.pair() }), err
 }

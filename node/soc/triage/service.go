@@ -29,8 +29,8 @@ type Alerts interface {
 	// CountUnread returns how many alerts were committed after those of the last ReadNew that has returned. It may be
 	// called at any time.
 	CountUnread() uint64
-	// Stored reports up to limit of the newest groups that were raised within a scope. The period covers whole days.
-	Stored(ctx context.Context, scope Scope, from, to time.Time, limit int, visit func(*Group)) error
+	// Stored reports up to limit of the newest groups of a selection. The period covers whole days.
+	Stored(ctx context.Context, selection Selection, from, to time.Time, limit int, visit func(*Group)) error
 }
 
 // Config holds the dependencies of a Service. Log stores the acts, which are the actions that analysts take on groups
@@ -68,7 +68,8 @@ type Config struct {
 	// FollowUnbundled is like Log.Follow, but skips bulk actions, which hold no orders. It may be nil.
 	FollowUnbundled func(after uint64, wanted func(topic string) bool, each func(actlog.Act)) (uint64, error)
 
-	GroupsMax int // limit on recent groups in memory; 0: groupsMax
+	GroupsMax   int // limit on recent groups in memory; 0: groupsMax
+	StoredBytes int // memory for the groups that are read from the event store; 0: enough for storedPartsMax
 }
 
 // Service lists groups and applies decisions. It is safe for concurrent use.
@@ -93,6 +94,10 @@ type cachedStatus struct {
 
 // New returns a Service. It reads nothing until it is queried.
 func New(cfg Config) *Service {
+	maxParts := storedPartsMax
+	if cfg.StoredBytes > 0 {
+		maxParts = min(maxParts, cfg.StoredBytes/bytesPerStoredPart)
+	}
 	return &Service{
 		cfg: cfg,
 		recent: recentGroups{
@@ -101,7 +106,7 @@ func New(cfg Config) *Service {
 			loader:    newLoader(),
 			groups:    map[ID]*Group{},
 		},
-		older: storeCache{alerts: cfg.Alerts, loader: newLoader()},
+		older: storeCache{alerts: cfg.Alerts, maxParts: maxParts, loader: newLoader()},
 	}
 }
 
@@ -122,7 +127,7 @@ func (svc *Service) Group(ctx context.Context, id ID) (Group, []Act, error) {
 	}
 	// Another group between the same attacker and victim may show that this attempt succeeded. upgradeOutcomes then
 	// replaces the group with one whose outcome says so. possibleProofs returns the groups that might show it.
-	if found.canStillSucceed() {
+	if found.CanStillSucceed() {
 		single := []*Group{found} // upgradeOutcomes returns its result by replacing slice elements
 		candidates, err := svc.possibleProofs(ctx, found)
 		if err == nil {
@@ -150,15 +155,12 @@ func (svc *Service) find(ctx context.Context, id ID) (*Group, error) {
 		return nil, ErrUnknown
 	}
 	// The groups in memory may lack alerts from before horizon. In that case, also query the event store for the
-	// group's day. A query covers whole days, so the range (from, from) is that one day. The suffix "!" limits the scope
-	// to the group's home site, without the sites below it.
+	// group's day.
 	g, horizon, err := svc.recent.find(ctx, id)
 	if err == nil && from.Before(horizon) {
-		var stored *storeResult
-		stored, err = svc.older.load(ctx, newStoreQuery(Scope(id.asCase().Home+"!"), from, from))
-		if err == nil {
-			g = mergeWithStored(g, stored.get(id))
-		}
+		var stored *Group
+		stored, err = svc.older.findGroup(ctx, id, from)
+		g = mergeWithStored(g, stored)
 	}
 	switch {
 	case g != nil:

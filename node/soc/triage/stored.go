@@ -14,23 +14,27 @@ const (
 	storeCacheTTL    = time.Minute
 	storeCacheMaxAge = 5 * time.Minute
 	maxCachedResults = 16
+	// bytesPerStoredPart is twice the memory of a group, because the cache holds two full results.
+	bytesPerStoredPart = 2600
 )
 
 // storeCache queries the event store and caches the results briefly, because the console repeats the same query for its
 // filter counts and for each page.
 type storeCache struct {
-	alerts Alerts
-	loader loader
+	alerts   Alerts
+	loader   loader
+	maxParts int // of one result
 
 	queryMu sync.Mutex // lets one query run at a time
 	mu      sync.Mutex
-	results []*storeResult // the oldest first
+	results []*storeResult // the least recently used first
 }
 
 // storeQuery selects the groups of some sites on whole days.
 type storeQuery struct {
-	scope    Scope
-	from, to time.Time
+	scope     Scope
+	from, to  time.Time
+	filterKey string // of a groupFilter; "" for none
 }
 
 // newStoreQuery returns the query for the days that a period covers.
@@ -47,6 +51,22 @@ type storeResult struct {
 	partCount int
 	// The groups are of the days from firstDay up to endDay.
 	firstDay, endDay time.Time
+	cutBefore        time.Time // groups before it may be missing; zero if none is
+}
+
+func (r *storeResult) markCut(before time.Time) { r.cutBefore = timeutil.Later(r.cutBefore, before) }
+
+// put adds a group, or replaces its earlier version.
+func (r *storeResult) put(g *Group) {
+	r.partCount++
+	r.firstDay = timeutil.Earlier(r.firstDay, dayOf(g.Last))
+	r.endDay = timeutil.Later(r.endDay, dayOf(g.Last).Add(day))
+	if i, found := r.indexes[g.ID]; found {
+		r.groups[i] = g
+		return
+	}
+	r.indexes[g.ID] = len(r.groups)
+	r.groups = append(r.groups, g)
 }
 
 // get returns the group with an ID, or nil.
@@ -78,15 +98,16 @@ func (r *storeResult) mergeInto(inMemory []*Group) []*Group {
 	return all
 }
 
-func (r *storeResult) isComplete() bool { return r.partCount < storedPartsMax }
+func (r *storeResult) isComplete() bool { return r.cutBefore.IsZero() }
 
 // find returns the cached result of a query, or nil if there is none of at most maxAge.
 func (c *storeCache) find(q storeQuery, maxAge time.Duration) *storeResult {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.results = slices.DeleteFunc(c.results, func(r *storeResult) bool { return time.Since(r.loadedAt) > storeCacheMaxAge })
-	for _, r := range c.results {
+	for i, r := range c.results {
 		if r.query == q && time.Since(r.loadedAt) <= maxAge {
+			c.results = append(slices.Delete(c.results, i, i+1), r)
 			return r
 		}
 	}
@@ -98,19 +119,19 @@ func (c *storeCache) add(result *storeResult) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.results = slices.DeleteFunc(c.results, func(r *storeResult) bool { return r.query == result.query })
-	cachedParts := 0
+	cachedParts := result.partCount
 	for _, r := range c.results {
 		cachedParts += r.partCount
 	}
-	for cachedParts > storedPartsMax || len(c.results) >= maxCachedResults {
+	for len(c.results) > 0 && (cachedParts > 2*c.maxParts || len(c.results) >= maxCachedResults) {
 		cachedParts -= c.results[0].partCount
 		c.results = slices.Delete(c.results, 0, 1)
 	}
 	c.results = append(c.results, result)
 }
 
-// load returns the result of a query.
-func (c *storeCache) load(ctx context.Context, q storeQuery) (*storeResult, error) {
+// load returns the result of a query. filter is the one whose key the query has, or nil.
+func (c *storeCache) load(ctx context.Context, q storeQuery, filter *groupFilter) (*storeResult, error) {
 	if cached := c.find(q, storeCacheTTL); cached != nil {
 		return cached, nil
 	}
@@ -121,18 +142,13 @@ func (c *storeCache) load(ctx context.Context, q storeQuery) (*storeResult, erro
 		return cached, nil
 	}
 	result := &storeResult{query: q, indexes: map[ID]int{}}
-	byID := map[ID]*Group{}
-	if err := c.alerts.Stored(ctx, q.scope, q.from, q.to, storedPartsMax, func(part *Group) {
-		result.partCount++
-		result.firstDay = timeutil.Earlier(result.firstDay, dayOf(part.Last))
-		result.endDay = timeutil.Later(result.endDay, dayOf(part.Last).Add(day))
-		before, after := addPart(byID, part)
-		if before == nil {
-			result.indexes[after.ID] = len(result.groups)
-			result.groups = append(result.groups, nil)
-		}
-		result.groups[result.indexes[after.ID]] = after
-	}); err != nil {
+	var err error
+	if filter == nil {
+		err = c.readNewest(ctx, result)
+	} else {
+		err = c.scanDays(ctx, result, filter)
+	}
+	if err != nil {
 		return nil, err
 	}
 	result.loadedAt = time.Now()
@@ -140,13 +156,62 @@ func (c *storeCache) load(ctx context.Context, q storeQuery) (*storeResult, erro
 	return result, nil
 }
 
+// readNewest fills the result with the newest groups, up to the limit.
+func (c *storeCache) readNewest(ctx context.Context, result *storeResult) error {
+	q := result.query
+	byID := map[ID]*Group{}
+	var oldest time.Time
+	err := c.alerts.Stored(ctx, Selection{Scope: q.scope}, q.from, q.to, c.maxParts, func(part *Group) {
+		oldest = timeutil.Earlier(oldest, part.Last)
+		_, merged := addPart(byID, part)
+		result.put(merged)
+	})
+	if result.partCount >= c.maxParts {
+		result.markCut(timeutil.Earlier(dayOf(oldest).Add(day), q.to))
+	}
+	return err
+}
+
+// selectRest returns the query for a filter's groups on the days that the result lacks.
+func (r *storeResult) selectRest(filter *groupFilter) storeQuery {
+	return storeQuery{scope: r.query.scope, from: r.query.from, to: r.cutBefore, filterKey: filter.key}
+}
+
+// findGroup returns a group of the day that begins at start, or nil.
+func (c *storeCache) findGroup(ctx context.Context, id ID, start time.Time) (*Group, error) {
+	result, err := c.load(ctx, newStoreQuery(Scope(id.Site()+"!"), start, start), nil)
+	if err == nil && !result.isComplete() && result.get(id) == nil {
+		// A list has probably just shown the group, and each group of a bulk action must not take a scan of the day.
+		if g := c.findCachedGroup(id); g != nil {
+			return g, nil
+		}
+		filter := newIDFilter(id)
+		result, err = c.load(ctx, result.selectRest(filter), filter)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return result.get(id), nil
+}
+
+func (c *storeCache) findCachedGroup(id ID) *Group {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	for _, r := range slices.Backward(c.results) {
+		if g := r.get(id); g != nil {
+			return g
+		}
+	}
+	return nil
+}
+
 // loadBriefly is like load, but makes the query in the background. It returns nil if there is no result yet.
-func (c *storeCache) loadBriefly(ctx context.Context, q storeQuery) (*storeResult, error) {
+func (c *storeCache) loadBriefly(ctx context.Context, q storeQuery, filter *groupFilter) (*storeResult, error) {
 	if cached := c.find(q, storeCacheTTL); cached != nil {
 		return cached, nil
 	}
 	load := func(ctx context.Context) error {
-		_, err := c.load(ctx, q)
+		_, err := c.load(ctx, q, filter)
 		return err
 	}
 	if outdated := c.find(q, storeCacheMaxAge); outdated != nil {

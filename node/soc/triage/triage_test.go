@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"maps"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -92,12 +93,13 @@ func (o *office) ReadNew(_ context.Context, _ time.Time, show func(*Group)) (tim
 
 func (o *office) CountUnread() uint64 { return 0 }
 
-func (o *office) Stored(_ context.Context, _ Scope, from, to time.Time, _ int, show func(*Group)) error {
+func (o *office) Stored(_ context.Context, _ Selection, from, to time.Time, limit int, show func(*Group)) error {
 	if !o.hasStore {
 		return ErrNoStore
 	}
-	for _, g := range o.alerts {
-		if g.hasAlertsIn(from, to) {
+	for _, g := range slices.Backward(o.alerts) {
+		if g.hasAlertsIn(from, to) && limit > 0 {
+			limit--
 			show(&g)
 		}
 	}

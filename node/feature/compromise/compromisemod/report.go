@@ -1,6 +1,7 @@
 package compromisemod
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"net/netip"
@@ -8,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/process"
 	"fengsui/capture/event"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/soc/cases"
@@ -42,19 +44,35 @@ func (m *Module) HostsInPeriod(
 		HighlySuspect: int64(suspect.Total),
 		Unverified:    int64(unverified.Total),
 	}
+	// Each state is listed by itself, because domain controllers come first only within a state.
+	contained, errContained := list(compromise.Compromised, []string{string(compromise.Contained)})
+	addControllers(out, slices.Concat(unhandled.Hosts, contained.Hosts, cleaned.Hosts))
 	hosts := append(compromised.Hosts, suspect.Hosts...)
 	for _, h := range hosts[:min(len(hosts), maxHostsInReport)] {
-		out.Hosts = append(out.Hosts, stats.CompromisedHost{
-			Site:      h.Site.String(),
-			Host:      h.PublicLabel(),
-			Unit:      h.Unit,
-			Certainty: h.Certainty.Name().ZH,
-			Threat:    h.ThreatZH,
-			State:     h.State.Name().ZH,
-			First:     h.First,
-		})
+		out.Hosts = append(out.Hosts, describeForReport(&h))
 	}
-	return out, errors.Join(errCompromised, errUnhandled, errCleaned, errSuspect, errUnverified)
+	return out, errors.Join(errCompromised, errUnhandled, errContained, errCleaned, errSuspect, errUnverified)
+}
+
+func addControllers(out *stats.CompromisedHosts, compromised []compromise.Host) {
+	for _, h := range compromised {
+		if h.Role == process.DomainController {
+			out.Controllers = append(out.Controllers, h.PublicLabel())
+			out.HasUnhandledController = out.HasUnhandledController || h.State == compromise.Open
+		}
+	}
+}
+
+func describeForReport(h *compromise.Host) stats.CompromisedHost {
+	return stats.CompromisedHost{
+		Site:      h.Site.String(),
+		Host:      h.PublicLabel(),
+		Unit:      h.Unit,
+		Certainty: h.Certainty.Name().ZH,
+		Threat:    h.ThreatZH,
+		State:     h.State.Name().ZH,
+		First:     cmp.Or(h.FirstLogged, h.First), // as in the list of hosts
+	}
 }
 
 // IdentifyHosts is [compromise.Service.IdentifyHosts], for the modules that are created before this one.

@@ -70,3 +70,8 @@ func (m *Module) routes(r *api.Router) {
 			return struct{}{}, m.svc.Cancel(ctx, in.ID)
 		})
 }
+
+// EachTimeInService is [availability.Service.EachTimeInService].
+func (m *Module) EachTimeInService(visit func(from, to time.Time)) error {
+	return m.svc.EachTimeInService(visit)
+}

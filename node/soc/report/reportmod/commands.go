@@ -54,6 +54,11 @@ func reportStatsCommand() command.Command {
 				if summary.Missing != nil {
 					total.Name += f.Sprintf(", without answers of %d sites", len(summary.Missing))
 				}
+				if summary.Coverage != nil && !*f.JSON {
+					for _, gap := range summary.Coverage.Gaps {
+						f.Notef("without data: %s\n", describeGap(f, &gap))
+					}
+				}
 				// Each measure (a quantity that is counted) has a column. A trailing ">" aligns a column to the right.
 				header := []string{"name"}
 				for _, measure := range stats.Measures() {
@@ -118,6 +123,9 @@ func showReportAction(f *command.Flags, call func(context.Context, *api.Client) 
 		}
 		if v.Stats.Missing != nil {
 			lines = append(lines, "no answer", strings.Join(v.Stats.Missing, ", "))
+		}
+		if v.Stats.Coverage != nil {
+			lines = appendGaps(f, lines, v.Stats.Coverage.Gaps)
 		}
 		if v.NoApprover {
 			lines = append(lines, "next step", f.T("no account here can issue it: record an approval in the console"))
@@ -291,6 +299,7 @@ func reportCheckCommand() command.Command {
 						lines = append(lines, d.Measure,
 							f.Sprintf("%s: %d, now %d", cmp.Or(d.Row, f.T("total")), d.Was, d.Is))
 					}
+					lines = appendGaps(f, lines, check.Gaps)
 					err = command.PrintPairs(f.Env.Stdout,
 						append(lines, "no answer", cmp.Or(strings.Join(check.Missing, ", "), "-"))...)
 				}
@@ -300,6 +309,23 @@ func reportCheckCommand() command.Command {
 				return err
 			}
 		})
+}
+
+func appendGaps(f *command.Flags, lines []any, gaps []stats.Gap) []any {
+	for _, gap := range gaps {
+		lines = append(lines, "without data", describeGap(f, &gap))
+	}
+	return lines
+}
+
+func describeGap(f *command.Flags, gap *stats.Gap) string {
+	reasons := map[string]string{
+		stats.GapUnmonitored: f.T("no monitoring data"),
+		stats.GapLost:        f.T("alerts expired or were lost before they were counted"),
+		stats.GapCounting:    f.T("groups and attackers are still being counted"),
+		stats.GapGroups:      f.T("groups and attackers exceed what is kept"),
+	}
+	return strings.TrimSpace(gap.From + "_" + gap.To + "  " + reasons[gap.Reason] + "  " + strings.Join(gap.Sites, ", "))
 }
 
 func reportPrintCommand() command.Command {

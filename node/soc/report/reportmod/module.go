@@ -15,6 +15,7 @@ import (
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking/blockingmod"
@@ -25,6 +26,7 @@ import (
 	"fengsui/node/soc/dispatch/dispatchmod"
 	"fengsui/node/soc/report"
 	"fengsui/node/soc/stats"
+	"fengsui/node/soc/stats/daily"
 	"fengsui/node/soc/triage/triagemod"
 	"fengsui/node/storage/restores"
 	"fengsui/node/storage/schema"
@@ -55,6 +57,8 @@ type Hooks struct {
 	Locate           func(address string) string
 	// The node sets this to a method of responsemod.
 	BlocksOnDevices func() ([]stats.BlockOrder, error)
+	// The node sets this to a method of availabilitymod.
+	EachTimeInService func(visit func(from, to time.Time)) error
 }
 
 // Risk provides the current vulnerabilities and security posture score of a scope, which is a site and the sites below
@@ -136,7 +140,10 @@ func (m *Module) newService() *report.Service {
 			RetentionDays:         min(m.Config.History.Days, m.Config.Store.AlertDays),
 			Sites:                 m.cases.Sites,
 			Cases:                 m.cases.Engine.Each,
-			Workload:              m.triage.Service.Workloads,
+			Totals:                m.newTotals(),
+			Presence:              daily.NewPresence(m.Observations),
+			ListRestoreLosses:     m.listRestoreLosses,
+			WorkBytes:             m.Limits.Value(limits.ReportMemory),
 			CountVulnerabilities:  m.Hooks.Risk.Findings,
 			EachOpenVulnerability: m.Hooks.Risk.EachFinding,
 			Score:                 m.Hooks.Risk.Score,
@@ -197,12 +204,13 @@ func (m *Module) listStaff() (list []report.Caller, _ error) {
 // report counts their alerts.
 const jobInterval = time.Minute
 
-// runReports drafts the scheduled reports, and notifies users of those that wait for them, until ctx ends.
+// runReports keeps the daily totals, drafts the scheduled reports, and notifies users of those that wait for them.
 func (m *Module) runReports(ctx context.Context) error {
 	newJob := func(name string, work func(context.Context) error) background.Job {
 		return background.Job{Name: name, Pass: background.Every(jobInterval, work), Delay: jobInterval}
 	}
 	m.Jobs.Run(ctx,
+		m.newTotalsJob(),
 		newJob("draft scheduled reports", m.scheduler.DraftDue),
 		newJob("notify of reports", func(ctx context.Context) error {
 			return m.svc.NotifyWaiting(ctx, m.dispatch.Service.Notifier.Send)

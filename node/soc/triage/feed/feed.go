@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -54,23 +55,23 @@ type Feed struct {
 // arguments are the UTC offset at which days begin, the name of the entity field, and the maximum number of groups.
 const groupingQuery = `| math floor((_time + %s) / 1d) as day
 | stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
-	sum(event.count) matches, min(_time) oldest, max(_time) latest,
-	row_max(_time, _msg, event.sequence, event.severity, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
+	sum(event.count) matches, min(_time) oldest, max(_time) latest, max(event.severity) gravest,
+	row_max(_time, _msg, event.sequence, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
 		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*,
 		rule.metadata.cve, rule.metadata.confidence,
 		rule.metadata.attack_target, rule.metadata.outcome, rule.metadata.source_zone, rule.metadata.destination_zone) newest
 | sort by (latest desc) limit %d`
 
 // Stored implements triage.Alerts. It calls emit for up to limit of the newest alert groups that the event store holds
-// for a scope and a period.
+// for a selection and a period.
 func (f *Feed) Stored(
-	ctx context.Context, scope triage.Scope, from, to time.Time, limit int, emit func(*triage.Group),
+	ctx context.Context, selection triage.Selection, from, to time.Time, limit int, emit func(*triage.Group),
 ) error {
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
 	query := fmt.Sprintf("{event.dataset=%q,%s=%q} ", alertcodec.KindAlert, event.Node, f.Node)
-	if site, excludesSubtree := scope.Site(); excludesSubtree {
+	if site, excludesSubtree := selection.Scope.Site(); excludesSubtree {
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
@@ -81,6 +82,7 @@ func (f *Feed) Stored(
 		}
 		query += ") "
 	}
+	query += formatConditions(query, &selection)
 	// No group spans two days, so the days are read in portions, the newest first, until there are enough groups. The
 	// portions grow, so that a quiet site needs few queries.
 	const day = 24 * time.Hour
@@ -100,6 +102,36 @@ func (f *Feed) Stored(
 		to = start
 	}
 	return nil
+}
+
+// formatConditions returns filters that drop only whole groups, so that the counts of the others stay right. base
+// selects the alerts of the scope.
+func formatConditions(base string, s *triage.Selection) string {
+	var query strings.Builder
+	addList := func(field event.Name, values []string) {
+		quoted := make([]string, len(values))
+		for i, value := range values {
+			quoted[i] = strconv.Quote(value)
+		}
+		if len(values) > 0 {
+			fmt.Fprintf(&query, "%s:in(%s) ", field, strings.Join(quoted, ","))
+		}
+	}
+	// A value that is no IPv4 address passes, because the store may keep it encrypted.
+	addNetwork := func(field string, network netip.Prefix) {
+		if network.Addr().Is4() {
+			fmt.Fprintf(&query, `(%s:ipv4_range(%q) OR -%[1]s:ipv4_range("0.0.0.0/0")) `, field, network.Masked())
+		}
+	}
+	addList(event.Site, s.Sites)
+	addList(event.RuleID, s.Rules)
+	addNetwork("source.ip", s.Source)
+	addNetwork("destination.ip", s.Target)
+	// The alerts of one group may differ in severity, so all alerts of a rule pass if one is severe enough.
+	if s.MaxLevel > 0 && s.MaxLevel < int(alert.Low) {
+		fmt.Fprintf(&query, `(rule.id:"" OR rule.id:in(%sevent.severity:>=%d | uniq by (rule.id))) `, base, 5-s.MaxLevel)
+	}
+	return query.String()
 }
 
 func (f *Feed) queryGroups(ctx context.Context, q victorialogs.Query, emit func(*triage.Group)) error {
@@ -155,7 +187,7 @@ func (s storedRow) partialGroup() *triage.Group {
 		Msg:       s["_msg"],
 		Category:  s["rule.category"],
 		// Severity rises from 1 to 4, whereas level 1 is the most severe.
-		Level:    5 - int(s.number("event.severity")),
+		Level:    5 - int(s.number("gravest")),
 		Count:    s.number("matches"),
 		Time:     s.time("latest"),
 		Detected: s.time("event.ingested"),

@@ -99,6 +99,7 @@ func (m *Module) openTriage() error {
 		Clocks:             m.clockOffsets,
 		Systems:            m.systemLookupFor,
 		GroupsMax:          m.Limits.Value(limits.AlertGroups),
+		StoredBytes:        m.Limits.Value(limits.ReportMemory),
 	})
 	m.Limits.Watch(limits.AlertGroups, adapter.Service.CacheStats)
 	m.Service = adapter

@@ -1,0 +1,238 @@
+package daily
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
+	"fengsui/node/siem/records"
+	"fengsui/node/soc/triage"
+)
+
+// maxClockLead is how long before its own time an alert is expected to arrive at most.
+const maxClockLead = time.Hour
+
+// View holds the stored totals together with newer alerts and decisions. It is not safe for concurrent use.
+type View struct {
+	// CacheBytes is the memory that EachAttack may use to spare later calls the reading.
+	CacheBytes int
+
+	cfg      *Config
+	store    *store
+	progress progress
+	tallies  map[SiteDay]*tally // the days that differ from the stored ones
+	attacks  map[dayPart][]byte
+}
+
+// Selection selects the days from that of From up to Until, at the sites that Covers accepts.
+type Selection struct {
+	From, Until time.Time
+	Covers      func(identity.Site) bool
+}
+
+// dayPart is a site's day up to a time of that day.
+type dayPart struct {
+	SiteDay
+	before time.Duration
+}
+
+// catchUp reads a portion of the new alerts, all new decisions and, if readsBack is set, a portion of the past.
+func (v *View) catchUp(ctx context.Context, readsBack bool) error {
+	p := &v.progress
+	portion, err := v.readAlerts(ctx, p.Next.Alerts, false)
+	if err != nil {
+		return err
+	}
+	p.Next.Alerts = portion.Next
+	p.HasBacklog = !portion.IsLast
+	if readsBack && !p.HasBacklog {
+		portion, err = v.readAlerts(ctx, p.Oldest, true)
+		if err != nil {
+			return err
+		}
+		p.Oldest = portion.Next
+		p.CountedFrom = max(DayOf(portion.Received.Add(maxClockLead))+1, 1)
+		if portion.IsLast {
+			p.CountedFrom = 0
+		}
+	}
+	if err := v.readDecisions(); err != nil {
+		return err
+	}
+	for _, t := range v.tallies {
+		if err := t.updateHandling(v.cfg.Decisions); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (v *View) readAlerts(ctx context.Context, from records.Position, backward bool) (records.Portion, error) {
+	var addErr error
+	portion, err := v.cfg.Ledger.ReadPortion(ctx, from, backward, v.cfg.AlertsPerPass, func(a Alert) {
+		if addErr == nil {
+			addErr = v.addAlert(&a)
+		}
+	})
+	if err != nil {
+		return portion, err
+	}
+	losses := portion.Losses
+	// After a rewind, the alerts that have expired since they were counted are no loss.
+	if !backward {
+		losses = slices.DeleteFunc(losses, func(l records.Loss) bool { return l.Site == "" && !l.To.After(v.progress.ReadUntil) })
+		v.progress.ReadUntil = timeutil.Later(v.progress.ReadUntil, portion.Received)
+	}
+	v.progress.addLosses(losses)
+	return portion, addErr
+}
+
+// addAlert counts an alert and its group. Their days differ if the alert comes from an old log.
+func (v *View) addAlert(a *Alert) error {
+	t, err := v.openTally(SiteDay{Site: a.Group.Origin, Day: DayOf(a.At)})
+	if err != nil {
+		return err
+	}
+	t.countAlert(a)
+	t, err = v.openTally(SiteDay{Site: a.Group.Origin, Day: DayOf(a.Group.Last)})
+	if err != nil {
+		return err
+	}
+	t.groupAlert(a)
+	return nil
+}
+
+func (v *View) openTally(key SiteDay) (*tally, error) {
+	if t := v.tallies[key]; t != nil {
+		return t, nil
+	}
+	t, err := v.store.loadTally(key)
+	if err != nil {
+		return nil, err
+	}
+	t.buildIndexes()
+	v.tallies[key] = t
+	v.progress.addSite(key.Site)
+	return t, nil
+}
+
+// readDecisions marks the groups that have new acts. A group that is counted later reads its acts then.
+func (v *View) readDecisions() (err error) {
+	p := &v.progress
+	changed := map[SiteDay][]triage.Digest{}
+	p.Next.Decisions, err = v.cfg.Decisions.FollowHandling(p.Next.Decisions, func(id triage.ID, day time.Time) {
+		key := SiteDay{Site: id.Site(), Day: DayOf(day)}
+		_, isKnownSite := slices.BinarySearch(p.Sites, key.Site)
+		_, hasGroups := p.GroupBytes[key.Day]
+		if digest, isValid := id.ParseDigest(); isValid && isKnownSite && hasGroups {
+			changed[key] = append(changed[key], digest)
+		}
+	})
+	if err != nil {
+		return err
+	}
+	for key, digests := range changed {
+		t, err := v.openTally(key)
+		if err != nil {
+			return err
+		}
+		for _, digest := range digests {
+			if i, found := t.groupIndex[digest]; found {
+				t.groups[i].isOutdated = true
+			}
+		}
+	}
+	return nil
+}
+
+// FindFirstCountedDay returns the day from which all alerts have been read. A backlog may hold alerts of any day.
+func (v *View) FindFirstCountedDay() Day {
+	if v.progress.HasBacklog {
+		return DayOf(time.Now()) + 1
+	}
+	return v.progress.CountedFrom
+}
+
+// ListLosses returns the days whose totals lack alerts for good, or have expired.
+func (v *View) ListLosses() []Loss {
+	return append([]Loss{{Last: DayOf(time.Now().Add(-Retention))}}, v.progress.Losses...)
+}
+
+// eachDay goes through one site after the other, which keeps the caller's table of a site's hosts in the CPU's cache.
+func (v *View) eachDay(ctx context.Context, s Selection, visit func(dayPart) error) error {
+	for _, site := range v.progress.Sites {
+		if !s.Covers(site) {
+			continue
+		}
+		for day := DayOf(s.From); day.Start().Before(s.Until) && ctx.Err() == nil; day++ {
+			if err := visit(dayPart{SiteDay{Site: site, Day: day}, min(s.Until.Sub(day.Start()), wholeDay)}); err != nil {
+				return err
+			}
+		}
+	}
+	return ctx.Err()
+}
+
+// findTally returns nil if the stored totals and attacks answer for the part.
+func (v *View) findTally(part dayPart) (*tally, error) {
+	if t := v.tallies[part.SiteDay]; t != nil || part.before == wholeDay {
+		return t, nil
+	}
+	return v.store.loadTally(part.SiteDay)
+}
+
+// EachTotals visits the days that have alerts. Until cuts the groups of the last day, but not its counts of alerts.
+func (v *View) EachTotals(ctx context.Context, s Selection, visit func(SiteDay, *Totals)) error {
+	return v.eachDay(ctx, s, func(part dayPart) error {
+		t, err := v.findTally(part)
+		if err != nil {
+			return err
+		}
+		var totals *Totals
+		if t == nil {
+			totals, err = v.store.loadTotals(part.SiteDay)
+		} else {
+			totals = t.sumUp(part.before)
+			totals.HasInexactGroups = totals.HasInexactGroups || part.before < wholeDay && t.hasDroppedGroups()
+		}
+		if totals != nil && len(totals.streams) > 0 {
+			visit(part.SiteDay, totals)
+		}
+		return err
+	})
+}
+
+// EachAttack visits the attacks that are still kept. A day has all of them if they are as many as its Totals.Kinds.
+// The Attack is valid only until visit returns.
+func (v *View) EachAttack(ctx context.Context, s Selection, visit func(SiteDay, *Attack)) error {
+	return v.eachDay(ctx, s, func(part dayPart) error {
+		data, err := v.readAttacks(part)
+		if err != nil {
+			return err
+		}
+		return decodeAttacks(data, func(a *Attack) { visit(part.SiteDay, a) })
+	})
+}
+
+func (v *View) readAttacks(part dayPart) ([]byte, error) {
+	if data := v.attacks[part]; data != nil {
+		return data, nil
+	}
+	t, err := v.findTally(part)
+	if err != nil {
+		return nil, err
+	}
+	var data []byte
+	if t == nil {
+		data, err = v.store.readValue(attacksValue, part.SiteDay)
+	} else {
+		data = t.encodeAttacks(part.before, part.Site == v.store.site)
+	}
+	if data != nil && cap(data) <= v.CacheBytes {
+		v.CacheBytes -= cap(data)
+		v.attacks[part] = data
+	}
+	return data, err
+}
