@@ -19,15 +19,14 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/siem/eventsmod"
-	"fengsui/node/soc/report"
-	"fengsui/node/soc/report/reportmod"
 	"fengsui/node/soc/stats"
 	"fengsui/node/soc/triage"
 )
 
 var (
-	provincePercent = flag.Int("province-percent", 10, "size of the province in BenchmarkAgedProvince")
-	provinceDir     = flag.String("province-dir", "", "where BenchmarkAgedProvince keeps its province for further runs")
+	provincePercent    = flag.Int("province-percent", 10, "size of the province in BenchmarkAgedProvince")
+	provinceDir        = flag.String("province-dir", "", "where BenchmarkAgedProvince keeps its province for further runs")
+	provinceOnlyReport = flag.Bool("province-only-report", false, "BenchmarkAgedProvince measures only the report")
 )
 
 // agedProvince is a real node with an event store that holds half a year of its counties' work. The sites below do not
@@ -191,29 +190,15 @@ func (p *agedProvince) awaitCounts() {
 	})
 }
 
-// timeLongPeriods asks once for each page that reads many days of alerts. It then drafts the report of 30 days, and
-// checks that it has counted their alerts.
+// timeLongPeriods drafts the report of 30 days, and asks for each page that reads many days of alerts.
 func (p *agedProvince) timeLongPeriods() {
-	const days = 30
-	// A period has only one report, so a province that was kept needs another period each time.
-	earlierReports := len(getAnswer[[]report.Entry](p.testNode, "/reports", ""))
-	last := time.Now().AddDate(0, 0, -1-earlierReports)
-	period := last.AddDate(0, 0, 1-days).Format(time.DateOnly) + "_" + last.Format(time.DateOnly)
+	period := p.timeReport().Period.Name
 	halfYear := time.Now().Add(-historySpan).Format(time.DateOnly) + "_" + time.Now().Format(time.DateOnly)
 	p.timeAlertList(7)
 	for name, period := range map[string]string{"30 days": period, "half a year": halfYear} {
 		p.timeCalls("the statistics of "+name, 5, func() { getAnswer[any](p.testNode, "/statistics", "period="+period) })
 	}
-	var draft report.View
-	p.timeStep("the report of 30 days", func() {
-		draft = sure(reportmod.BeginReport.Call(p.t.Context(), p.Client, api.BodyOf(reportmod.NewReport{Period: period})))
-	})
-	p.timeCalls("opening that report", 5, func() { getAnswer[any](p.testNode, "/reports/"+draft.ID, "") })
 	p.timeManagementView(period)
-	want := float64(p.size.alerts) * days * 24 / historySpan.Hours()
-	if got := float64(draft.Stats.Total["alerts"]); got < 0.98*want || got > 1.02*want {
-		p.t.Errorf("the report counts %.0f alerts, want about %.0f", got, want)
-	}
 }
 
 // backUpAndRestore restores a new backup into another directory, and leaves the province's own directory as it is.
@@ -257,6 +242,10 @@ func BenchmarkAgedProvince(b *testing.B) {
 		hosts:     2000 * percent,
 		incidents: 200 * percent,
 	})
+	if *provinceOnlyReport {
+		p.timeReport()
+		return
+	}
 	p.timeStep("a stop", func() { p.check(p.node.Stop()) })
 	p.timeStep("a start, until the console answers", p.startNode)
 	began := time.Now()

@@ -119,4 +119,5 @@ func TestAnAgedProvinceAnswersAsAFullReadOfItsAlertsWould(t *testing.T) {
 			t.Errorf("%s: read %d of %d blocks, want at most a quarter", name, blocks, allBlocks)
 		}
 	}
+	p.timeReport()
 }

@@ -1,0 +1,164 @@
+package integration
+
+import (
+	"errors"
+	"fmt"
+	"net/netip"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/node"
+	"fengsui/node/api"
+	"fengsui/node/infra/limits"
+	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertcodec/alertrecord"
+	"fengsui/node/siem/eventsmod"
+	"fengsui/node/soc/report"
+	"fengsui/node/soc/stats"
+	"fengsui/node/soc/triage"
+	"fengsui/node/storage/ingest"
+)
+
+// scannedCounty is a real node whose last 30 days began with two critical attacks, and then had new scanners every day.
+type scannedCounty struct {
+	*testNode
+	node        *Node
+	recoveryKey string
+	period      stats.Period
+	attackers   int64
+}
+
+func newScannedCounty(w *world, scannersPerDay int, reportBytes, groupsInMemory int64) *scannedCounty {
+	c := &scannedCounty{testNode: w.plan("440106", "n1"), period: sure(stats.ParsePeriod(nameThirtyDays(1), time.Now()))}
+	c.cfg.Limits.Settable[limits.ReportMemory] = reportBytes
+	c.cfg.Limits.Settable[limits.AlertGroups] = groupsInMemory
+	sure(0, node.Init(w.t.Context(), c.cfg, node.InitOptions{Logger: w.log, Recovery: func(key string) { c.recoveryKey = key }}))
+	c.startNode([]string{sure(os.Executable()), engineWord})
+	w.t.Cleanup(func() { sure(0, c.node.Stop()) })
+	c.raiseAttacks(0, 2, alert.Critical)
+	for day := 1; day < 30; day++ {
+		c.raiseAttacks(day, scannersPerDay, alert.Medium)
+	}
+	w.waitAtMost(10*time.Minute, "the alerts in the event store", func() error {
+		if !moduleOf[*eventsmod.Module](c.node).Index.IsUpToDate(w.t.Context()) {
+			return errors.New("it is behind the ledger")
+		}
+		return nil
+	})
+	c.awaitDailyTotals(c.period.Name)
+	return c
+}
+
+func (c *scannedCounty) startNode(engine []string) {
+	c.node = sure(open(&c.cfg, node.Options{Version: "test", Engine: engine, Logger: c.w.log}))
+	c.node.Start()
+	c.w.until("a leader", func() error { return checkIsLeader(c.node) })
+	c.w.until("the API", func() error {
+		_, err := c.Status(c.w.t.Context())
+		return err
+	})
+}
+
+func (c *scannedCounty) raiseAttacks(day, count int, level alert.Level) {
+	for i := range count {
+		a := &alert.Alert{
+			ID:       c.node.Intake.NewID(),
+			Time:     c.period.From.AddDate(0, 0, day).Add(time.Duration(i) * time.Second),
+			Detector: alert.Signature,
+			SID:      2_000_000 + uint32(level),
+			Msg:      "ET WEB_SERVER Path Traversal Attempt",
+			Grade:    level,
+			Src:      netip.AddrPortFrom(netip.AddrFrom4([4]byte{58, byte(day), byte(i / 250), byte(1 + i%250)}), 40_000),
+			Dst:      netip.AddrPortFrom(addressOfHost(1), 80),
+			Proto:    "TCP",
+			Client:   alert.SideSource,
+		}
+		class, record, err := alertrecord.Encode(alertcodec.Known{}.Label(a), c.node.Site, "n1", a.Time)
+		if err != nil || !c.node.Intake.Offer(ingest.Record{Class: class, Record: record}) {
+			c.w.t.Fatal("an alert was not taken", err)
+		}
+		c.attackers++
+		if i%2000 == 0 || i == count-1 {
+			sure(0, c.node.Intake.Drain(c.w.t.Context()))
+		}
+	}
+}
+
+func (c *scannedCounty) checkReport(when string, v *report.View) {
+	want := reportCounts{alerts: c.attackers, urgentAlerts: 2, groups: c.attackers, attackers: c.attackers}
+	if got := readReportCounts(v); got != want || v.Stats.Total[stats.CriticalGroups] != 2 {
+		c.w.t.Errorf("%s: got %+v with %v, want %+v with 2 critical groups", when, got, v.Stats.Total, want)
+	}
+}
+
+func (c *scannedCounty) checkList(filter string, want int) {
+	got := getAnswer[triage.Listing](c.testNode, "/triage/groups", filter+"&from="+c.period.From.UTC().Format(time.RFC3339))
+	if got.Total != want || !got.Partial.IsZero() {
+		c.w.t.Errorf("%s: got %d groups, partial before %v; want all %d", filter, got.Total, got.Partial, want)
+	}
+}
+
+func TestABusyCountyCountsItsWholeMonth(t *testing.T) {
+	if testing.Short() {
+		t.Skip("starts a node and an event store")
+	}
+	t.Parallel()
+	const scannersPerDay = 50
+	c := newScannedCounty(newWorld(t), scannersPerDay, 1<<20, 20_000)
+	draft := c.draftReport(c.period.Name)
+	c.checkReport("the draft", draft)
+	c.checkList("level=1", 2)
+	c.checkList("source=58.2.0.0/16&site=440106", scannersPerDay)
+	c.checkList("q=58.3.0.7", 1)
+
+	backup := api.BackupRequest{To: filepath.Join(c.w.dir, "backups")}
+	sure(c.node.backups().Backup(t.Context(), backup))
+	sure(0, c.node.Stop())
+	c.cfg.Node = "n2"
+	c.cfg.Data = filepath.Join(c.w.dir, "restored")
+	c.Client = api.NewClient(c.cfg.Socket())
+	options := node.RestoreOptions{From: backup.To, Key: c.recoveryKey, Logger: c.w.log, Progress: func(string) {}}
+	sure(node.Restore(t.Context(), c.cfg, options))
+	c.startNode(nil)
+	c.checkReport("restored without an event store", c.recountReport(draft.ID))
+}
+
+// measurePeakMemory adds up the highest resident memory of this process and of its children, the store's engines.
+func measurePeakMemory() (bytes int) {
+	for _, path := range sure(filepath.Glob("/proc/[0-9]*/status")) {
+		status, _ := os.ReadFile(path) // the process may have ended
+		readField := func(name string) (n int) {
+			_, rest, _ := strings.Cut(string(status), "\n"+name+":")
+			_, _ = fmt.Sscan(rest, &n) // an absent field is 0
+			return n
+		}
+		if readField("Pid") == os.Getpid() || readField("PPid") == os.Getpid() {
+			bytes += readField("VmHWM") << 10
+		}
+	}
+	return bytes
+}
+
+// BenchmarkBusyCounty drafts a month of 145,002 attackers with the limits of a small machine. Run it with make bench-county.
+func BenchmarkBusyCounty(b *testing.B) {
+	const maxBytes = 1_000_000_000
+	c := newScannedCounty(newWorld(b), 5000, 40<<20, 20_000)
+	b.Logf("the peak of memory before the report is %d MB", measurePeakMemory()/1e6)
+	draft := c.draftReport(c.period.Name)
+	for b.Loop() {
+		draft = c.recountReport(draft.ID)
+	}
+	c.checkReport("the report", draft)
+	began := time.Now()
+	c.checkList("level=1", 2)
+	b.Logf("the list of critical groups took %.1f s", time.Since(began).Seconds())
+	peak := measurePeakMemory()
+	b.ReportMetric(float64(peak)/1e6, "peak-MB")
+	if peak == 0 || peak > maxBytes {
+		b.Errorf("the node and its event store took %d bytes, want at most %d", peak, maxBytes)
+	}
+}
