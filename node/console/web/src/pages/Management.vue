@@ -6,7 +6,7 @@ import DataGaps from './reports/DataGaps.vue'
 import { changeOf, formatPercent, isLoading, meanClaimWaitMs, type Counts } from './reports/management'
 import PeriodPicker from './reports/PeriodPicker.vue'
 import Ranking from './reports/Ranking.vue'
-import { drillDownLink, buildDailyChart } from './reports/report'
+import { drillDownLink, buildDailyChart, hasExpiredAlerts } from './reports/report'
 import { useParam, useScope } from '../url-state'
 import { client, unwrap } from '../api/client'
 import { serverTime } from '../clock'
@@ -71,7 +71,7 @@ function trendOf(name: string) {
   const linkedMeasure = isWait ? 'taken' : name // the wait links to the claimed groups
   // A comparison with a period whose alerts have expired would show a false rise.
   const dependsOnAlerts = name !== 'incidents' && name !== 'late'
-  const expired = !!before.kept && dependsOnAlerts
+  const expired = hasExpiredAlerts(before) && dependsOnAlerts
   const isUncounted = isLoading(data.value!, name)
   const current = isUncounted ? undefined : valueOf(now.total)
   const previous = expired || isUncounted ? undefined : valueOf(before.total)
@@ -90,7 +90,7 @@ function trendOf(name: string) {
 }
 const trends = computed(() => ['groups', 'unassigned', 'wait', 'alerts', 'high', 'incidents', 'late'].map(trendOf))
 /** The periods that get a daily chart. The earlier one is left out if its alerts may have expired. */
-const charts = computed(() => (data.value!.before.kept ? (['now'] as const) : (['before', 'now'] as const)))
+const charts = computed(() => (hasExpiredAlerts(data.value!.before) ? (['now'] as const) : (['before', 'now'] as const)))
 </script>
 
 <template>

@@ -2,7 +2,7 @@
 import { Archive, Check, CircleDashed, FileText, Send, Table } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { printUrl, type Report } from './report'
+import { describeGaps, printUrl, type Report } from './report'
 import { client, unwrap } from '../../api/client'
 import { useLoad } from '../../load'
 import SideSection from '../../parts/SideSection.vue'
@@ -51,10 +51,11 @@ function recountFindings() {
 const findings = computed(() => {
   // Alerts from before the day `retainedSince` may have expired.
   const { missing: missingSites = [], kept: retainedSince } = report.figures
-  const list = recountFindings()
+  const gaps = describeGaps(report.figures).map((message) => ({ ok: false, message }))
+  const list = [...recountFindings(), ...gaps]
   if (missingSites.length)
     list.push({ ok: false, message: t('periodic.missing', { names: formatNames(missingSites) }) })
-  else list.push({ ok: true, message: t('periodic.all_sites_complete') })
+  else if (!gaps.length) list.push({ ok: true, message: t('periodic.all_sites_complete') })
   if (report.unit) list.push({ ok: true, message: t('periodic.unit_only') })
   if (retainedSince) list.push({ ok: false, message: t('periodic.expired', { day: retainedSince }) })
   // A section's `gap` is a problem that keeps the report from being submitted.

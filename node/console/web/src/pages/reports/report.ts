@@ -3,6 +3,7 @@ import { client, unwrap, type Schemas } from '../../api/client'
 import { hasRight } from '../../session'
 import { allSites, siteOf } from '../../tree'
 import { i18n } from '../../words'
+import { formatNames } from '../../words/format'
 
 export type Report = Schemas['ReportView']
 export type Stats = Schemas['StatsFigures']
@@ -33,7 +34,7 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
       query: { scope, q: unit?.name, state: measure === 'fixed' ? 'mended' : undefined },
     }
   const query = { from: stats.period.from, to: stats.until, scope }
-  if (measure === 'groups') return { path: '/alerts', query }
+  if (measure === 'groups' || measure === 'hits') return { path: '/alerts', query }
   if (measure === 'critical_groups') return { path: '/alerts', query: { ...query, severity: '1' } }
   if (measure === 'high_groups') return { path: '/alerts', query: { ...query, severity: '2' } }
   if (measure === 'unassigned') return { path: '/alerts', query: { ...query, state: 'open' } }
@@ -50,6 +51,17 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
       q: [unit?.filter, measure === 'high' && 'event.severity:>=3'].filter(Boolean).join(' '),
     },
   }
+}
+
+/** Returns a sentence for each of the largest gaps in the data. */
+export function describeGaps(stats: Stats) {
+  const maxGaps = 5
+  const gaps = stats.coverage?.gaps ?? []
+  const sentences = gaps.slice(0, maxGaps).map(({ reason, from, to, sites }) => {
+    const text = i18n.global.t(`periodic.gaps.${reason}`, { days: from === to ? from : `${from} – ${to}` })
+    return sites ? `${formatNames(sites)} ${text}` : text
+  })
+  return gaps.length > maxGaps ? [...sentences, i18n.global.t('periodic.gaps.more')] : sentences
 }
 
 /** The high and critical alerts of each day, for `BarChart`. */
@@ -74,4 +86,9 @@ export function sitesInScope(scope = '') {
   const site = siteOf(scope.replace('!', ''))
   if (!site) return []
   return scope.endsWith('!') ? [site] : allSites(site)
+}
+
+/** Reports whether some alerts of the period were gone before they were counted. */
+export function hasExpiredAlerts(stats: Stats) {
+  return !!stats.kept || !!stats.coverage?.gaps?.some((gap) => gap.reason === 'lost' && !gap.sites)
 }

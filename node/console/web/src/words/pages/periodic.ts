@@ -131,6 +131,13 @@ export default {
     figures_changed: ['统计之后有变化：{which}', 'Changed since calculation: {which}'],
     totals_match: ['分地区、分单位合计相等', 'Regions and units add up to the total'],
     totals_differ: ['分项合计与总数不等', 'The rows do not add up to the total'],
+    gaps: {
+      unmonitored: ['{days} 没有监测数据', '{days}: no monitoring data'],
+      lost: ['{days} 的告警在汇总前已过期或丢失', '{days}: alerts expired or were lost before they were counted'],
+      counting: ['{days} 的告警组和攻击源仍在汇总', '{days}: groups and attackers are still being counted'],
+      groups: ['{days} 的告警组和攻击源超出保存上限', '{days}: groups and attackers exceed what is kept'],
+      more: ['还有其他日期或站点缺少数据，详见打印的报告', 'More days or sites lack data: see the printed report'],
+    },
     expired: [
       '{day} 以前的告警已过保存期限，可能不全',
       'Alerts before {day} are past their retention period and may be missing',
