@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/records"
@@ -205,15 +206,37 @@ func (v *View) EachTotals(ctx context.Context, s Selection, visit func(SiteDay, 
 }
 
 // EachAttack visits the attacks that are still kept. A day has all of them if they are as many as its Totals.Kinds.
-// The Attack is valid only until visit returns.
+// The attacks of one site come together. The Attack is valid only until visit returns.
 func (v *View) EachAttack(ctx context.Context, s Selection, visit func(SiteDay, *Attack)) error {
-	return v.eachDay(ctx, s, func(part dayPart) error {
-		data, err := v.readAttacks(part)
-		if err != nil {
+	// Reading takes about as long as counting, so it runs ahead in another goroutine.
+	const maxDaysAhead = 4
+	type encodedDay struct {
+		key  SiteDay
+		data []byte
+	}
+	days := make(chan encodedDay, maxDaysAhead)
+	var readErr error
+	var reader task.Group
+	defer reader.Wait()
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	reader.Go(func() {
+		defer close(days)
+		readErr = v.eachDay(ctx, s, func(part dayPart) error {
+			data, err := v.readAttacks(part)
+			select {
+			case days <- encodedDay{part.SiteDay, data}:
+			case <-ctx.Done():
+			}
+			return err
+		})
+	})
+	for day := range days {
+		if err := decodeAttacks(day.data, func(a *Attack) { visit(day.key, a) }); err != nil {
 			return err
 		}
-		return decodeAttacks(data, func(a *Attack) { visit(part.SiteDay, a) })
-	})
+	}
+	return readErr
 }
 
 func (v *View) readAttacks(part dayPart) ([]byte, error) {

@@ -90,7 +90,9 @@ function trendOf(name: string) {
 }
 const trends = computed(() => ['groups', 'unassigned', 'wait', 'alerts', 'high', 'incidents', 'late'].map(trendOf))
 /** The periods that get a daily chart. The earlier one is left out if its alerts may have expired. */
-const charts = computed(() => (hasExpiredAlerts(data.value!.before) ? (['now'] as const) : (['before', 'now'] as const)))
+const charts = computed(() =>
+  hasExpiredAlerts(data.value!.before) ? (['now'] as const) : (['before', 'now'] as const),
+)
 </script>
 
 <template>
