@@ -289,6 +289,12 @@ SHAPE ?= 1,2,8
 e2e-province: build ## a province (SHAPE, 1,2,8) is run from above: one command configures all counties, and five faults are five rows; as root
 	E2E_BINARY=$(CURDIR)/bin/fengsui FENGSUI_SHAPE=$(SHAPE) $(AS_SHIPPED) -exec 'unshare -m' ./node/cli/demo -count 1 -timeout 30m -run '^TestProvinceIsRunFromAbove$$' -v
 
+.PHONY: e2e-years e2e-years-short
+e2e-years: ## a province, a city and two counties through three years of stepped clocks, with a full disk, a dead city and a restore
+	FENGSUI_YEARS_PROGRAM=$(CURDIR)/.cache/years/fengsui $(AS_SHIPPED) -exec 'unshare -rm' ./node/cli/demo -count 1 -timeout 2h -run '^TestThreeYears$$' -v $(YEARS)
+e2e-years-short: ## five months with the same bad days
+	@$(MAKE) --no-print-directory e2e-years YEARS=-short
+
 bench-county: build ## what a whole county costs with BENCH_RULES, 48 alerts and 200 lines of logs a second
 	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_RULES=$(BENCH_RULES) $(AS_SHIPPED) ./node/cli/demo -count 1 -run '^TestWholeCounty$$' -v
 

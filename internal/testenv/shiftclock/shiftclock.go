@@ -57,6 +57,9 @@ func (c *Clock) Set(offset time.Duration) { c.offsets.realtime.Store(int64(offse
 // uptime are unchanged.
 func (c *Clock) FireTimers(d time.Duration) { c.offsets.monotonic.Add(int64(d / time.Second)) }
 
+// InstallHere shifts the clocks of the test's own process too. That cannot be undone, so the test must run alone.
+func (c *Clock) InstallHere() error { return hookRuntime(c.offsets) }
+
 // Install shifts this process's clocks if it was started with a Clock's Env.
 func Install() error {
 	file := os.Getenv(clockFileEnv)

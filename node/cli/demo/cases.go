@@ -22,7 +22,7 @@ func (s *scenario) createCases(ctx context.Context, sites []trafficSite) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
 	c := s.lab.Site(county)[0].Client()
-	closedIncident, err := createClosedIncident(ctx, c)
+	closedIncident, err := createClosedIncident(ctx, c, "10.106.16.40")
 	s.closedIncident = closedIncident.Number
 	if err := errors.Join(err, createIntrusionIncident(ctx, c, &s.intrusion), createTickets(ctx, c),
 		s.issueWarning(ctx, sites)); err != nil {
@@ -64,14 +64,14 @@ func phoneReport(reportingOffice, caller, answeredBy string, at time.Time) cases
 // createClosedIncident creates a closed incident about an office computer that was infected with a cryptocurrency
 // miner. Its source, "unit", means that the affected organization (事发单位) reported it. One of its telephone reports is
 // late.
-func createClosedIncident(ctx context.Context, c *api.Client) (cases.View, error) {
+func createClosedIncident(ctx context.Context, c *api.Client, address string) (cases.View, error) {
 	minutesAgo := func(minutes int) time.Time { return time.Now().Add(-time.Duration(minutes) * time.Minute) }
 	reportForm := formFields{"form": "事件信息报告"} // the incident report form
 	return openCaseWithEntries(ctx, c,
 		cases.OpenRequest{
 			Kind:     cases.KindIncident,
 			Title:    "卫健局一台办公终端被植入挖矿程序",
-			Address:  "10.106.16.40",
+			Address:  address,
 			Source:   "unit",
 			Occurred: minutesAgo(75),
 			Fields: formFields{

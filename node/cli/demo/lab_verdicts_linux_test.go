@@ -1,11 +1,11 @@
 package demo
 
 import (
+	"context"
 	"encoding/binary"
 	"fmt"
 	"net/netip"
 	"os"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -83,17 +83,26 @@ func (m *machines) timeVerdicts(countyNode, top *Node) {
 	report("the start of the replay", fromReplay)
 }
 
-// takeOverHost replays a trojan's check-in that the sample rules detect, and returns the address of its host.
 func (m *machines) takeOverHost(n *Node, number byte) string {
+	host, err := replayTrojan(m.ctx, n, number)
+	m.must(err)
+	return host
+}
+
+const trojanServer = "203.0.113.7"
+
+// replayTrojan replays a trojan's check-in that the sample rules detect, and returns the address of its host.
+func replayTrojan(ctx context.Context, n *Node, number byte) (string, error) {
 	host := netip.AddrFrom4([4]byte{10, 200, number, 1})
 	capture := packettest.NewCapture()
-	capture.TCP(netip.AddrPortFrom(host, 50000), netip.MustParseAddrPort("203.0.113.7:4444")).
+	capture.TCP(netip.AddrPortFrom(host, 50000), netip.MustParseAddrPort(trojanServer+":4444")).
 		Handshake().Send(packet.ToServer, []byte("\xde\xad\xbe\xef\x00\x01")).Close()
-	path := filepath.Join(m.lab.Dir, "takeover.pcap")
-	m.must(os.WriteFile(path, capture.Pcap(binary.LittleEndian, false), 0o600))
-	_, err := n.replay(m.ctx, api.ReplayRequest{Path: path, Rebase: true})
-	m.must(err)
-	return host.String()
+	path := n.Data + "-takeover.pcap"
+	if err := os.WriteFile(path, capture.Pcap(binary.LittleEndian, false), 0o600); err != nil {
+		return "", err
+	}
+	_, err := n.replay(ctx, api.ReplayRequest{Path: path, Rebase: true})
+	return host.String(), err
 }
 
 // findHosts returns the county's hosts that n lists with an address.

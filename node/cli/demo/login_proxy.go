@@ -48,6 +48,7 @@ type linkedAccount struct {
 	number   uint32
 	password string
 	session  *http.Cookie // nil until the link is opened
+	recovery api.RecoveryCodes
 }
 
 func newLoginProxy(ctx context.Context, n *Node) (*loginProxy, error) {
@@ -169,7 +170,7 @@ func (p *loginProxy) enrol(ctx context.Context, a *linkedAccount) error {
 		return err
 	}
 	factor.Code = user.CodeNow(factor.Kind, factor.Secret, time.Now())
-	return p.call(ctx, a, http.MethodPost, api.RouteFactors, factor, nil)
+	return p.call(ctx, a, http.MethodPost, api.RouteFactors, factor, &a.recovery)
 }
 
 // newPassword returns a random password that the default rules accept.
