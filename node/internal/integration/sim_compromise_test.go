@@ -145,6 +145,7 @@ func (n *simNode) listHosts() []compromise.Host {
 func (o *outbreak) check() {
 	o.t.Helper()
 	o.until("every verdict in every place", func() error {
+		o.pass(time.Second) // a comparison costs more than a simulated second
 		verdicts := map[hostKey]string{}
 		for _, n := range o.nodes {
 			for _, h := range n.listHosts() {

@@ -106,6 +106,28 @@ func (r *rollBack) finish() {
 		r.pass(time.Second)
 		r.goBack()
 	}
+	if r.target == r.events.city {
+		r.reinviteIfRefused(r.events.restored)
+	}
+}
+
+// reinviteIfRefused follows the manual for a county whose new key the city has forgotten. The city cannot tell that key
+// from a stolen one.
+func (r *rollBack) reinviteIfRefused(county *simNode) {
+	city := r.events.city
+	var listed api.Site
+	r.until("the county's link, or its refusal", func() error {
+		listed = keepIf(sure(city.node.tree.Sites(r.t.Context())), func(s api.Site) bool { return s.Site == county.cfg.Site })[0]
+		isLinked := listed.Link == "online" && !listed.Since.Before(city.node.Started)
+		return sameText(isLinked || listed.KeyRefused, "true", nil)
+	})
+	if !listed.KeyRefused {
+		return
+	}
+	county.off()
+	sure(city.node.tree.Decide(r.t.Context(), county.cfg.Site, "revoked", "restored"))
+	county.joinWants(city.joinToken(county.cfg.Site), "")
+	county.on()
 }
 
 // checkSavable returns an error unless the site is in the tree, and has committed all that it has raised and shared.
