@@ -31,6 +31,7 @@ import (
 	"net"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -89,6 +90,9 @@ type Service struct {
 	Raise    func(*alert.Alert)
 
 	deliveredAtStart map[uint32]journal.Ends // the audit records that the parent had, by epoch
+
+	hasParentAnswered atomic.Bool
+	parentAnswered    chan struct{} // signals that hasParentAnswered is set
 }
 
 type dialFunc = func(context.Context) (net.Conn, error)
@@ -128,6 +132,8 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 		if err != nil {
 			pause = retry.Next()
 			s.Logger.Debug("the parent has not returned any data yet", "error", err)
+		} else if !s.hasParentAnswered.Swap(true) {
+			task.Signal(s.parentAnswered)
 		}
 		select {
 		case <-ctx.Done():
@@ -138,21 +144,21 @@ func (s *Service) Uplink(ctx context.Context, parent identity.Site, open dialFun
 	return nil
 }
 
-func askParent(ctx context.Context, open dialFunc, dataKind string, exchange func(io.ReadWriter) error) error {
+func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
 	conn, err := open(ctx)
 	if err != nil {
 		return err
 	}
-	return backup.Ask(ctx, conn, dataKind, exchange)
+	return s.fetchObservationsFrom(ctx, identity.Site(s.Parent()), conn)
 }
 
-func (s *Service) fetchObservations(ctx context.Context, open dialFunc) error {
-	err := askParent(ctx, open, AskObservations, func(conn io.ReadWriter) error {
-		n, err := s.Observations.FetchHandBack(ctx, conn, identity.Site(s.Parent()))
+func (s *Service) fetchObservationsFrom(ctx context.Context, above identity.Site, conn net.Conn) error {
+	err := backup.Ask(ctx, conn, AskObservations, func(conn io.ReadWriter) error {
+		n, err := s.Observations.FetchHandBack(ctx, conn, above)
 		if n == 0 {
 			return err
 		}
-		s.Logger.Info("the parent has returned observations", "items", n)
+		s.Logger.Info("a site above has returned observations", "from", above, "items", n)
 		return errors.Join(err, s.OnObservations())
 	})
 	if errors.Is(err, backup.ErrNotOffered) {
@@ -234,8 +240,12 @@ func (s *Service) fetchRecords(ctx context.Context, open dialFunc) error {
 			return err
 		}
 	}
+	conn, err := open(ctx)
+	if err != nil {
+		return err
+	}
 	var out outcome
-	err = askParent(ctx, open, AskRecords, func(conn io.ReadWriter) error {
+	err = backup.Ask(ctx, conn, AskRecords, func(conn io.ReadWriter) error {
 		if err := json.NewEncoder(conn).Encode(request{Since: collected.since}); err != nil {
 			return err
 		}

@@ -262,6 +262,25 @@ func TestACountyThatWentBackGetsItsDecisionsFromItsParent(t *testing.T) {
 	}
 }
 
+func TestACountyGetsBackWhatItSentOnTheDirectRoute(t *testing.T) {
+	for name, save := range waysBack {
+		t.Run(name, func(t *testing.T) {
+			bubble(t, func(s *sim) {
+				city := s.add("440000", "n1", "").child("440100")
+				county := city.child("440106")
+				s.pass(30 * time.Second)
+				city.off()
+				goBack := save(county)
+				county.issueText("blocklist", "late", "203.0.113.2\n")
+				s.pass(time.Minute)
+				goBack()
+				city.on()
+				county.awaitPolicyText(county, "blocklist", "late", "203.0.113.2")
+			})
+		})
+	}
+}
+
 func TestARestartOrANewAddressIsNeitherARollBackNorAClone(t *testing.T) {
 	bubble(t, func(s *sim) {
 		province := s.add("440000", "n1", "")

@@ -21,7 +21,7 @@ const (
 type RouteTester struct {
 	Site  identity.Site
 	Tree  *topology.Lineage
-	Probe func(ctx context.Context, at identity.Site) error // returns nil if the site would accept the uplink
+	Probe func(context.Context) error // returns nil if the top site would accept the uplink
 
 	mu       sync.Mutex
 	failures int // in a row
@@ -41,11 +41,11 @@ func (r *RouteTester) Job() background.Job {
 
 func (r *RouteTester) testRoute(ctx context.Context) (next time.Duration, _ error) {
 	var err error
-	if doc := r.Tree.Document(); doc.Place(r.Site).Direct {
+	if r.Tree.Document().Place(r.Site).Direct {
 		// A test gets no more time than a failover does.
 		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 		defer cancel()
-		err = r.Probe(probeCtx, doc.Top)
+		err = r.Probe(probeCtx)
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()

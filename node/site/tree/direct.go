@@ -2,28 +2,34 @@ package tree
 
 import (
 	"context"
+	"net"
 
 	"fengsui/federation/link"
 	"fengsui/federation/uplink"
-	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/reparent"
 	"fengsui/node/site/sitehealth"
 )
 
-// probeDirectRoute is like testUplink, but closes the connection unless the uplink uses it. An open connection would
-// pass the next test through a firewall that no longer admits new ones.
-func (t *Tree) probeDirectRoute(ctx context.Context, top identity.Site) error {
+func (t *Tree) probeDirectRoute(ctx context.Context) error {
 	if t.SendsFiles() {
 		return nil
 	}
-	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(top), link.KindTopology)
-	if err != nil {
-		return err
+	return t.CallTop(ctx, link.KindTopology, func(conn net.Conn) error { return t.Register.CheckUplink(ctx, conn) })
+}
+
+// CallTop passes a stream on the direct route to use. It then closes the connection, unless the uplink or another call
+// uses it. An open connection would pass the route's next test through a firewall that no longer admits new ones.
+func (t *Tree) CallTop(ctx context.Context, kind link.Kind, use func(net.Conn) error) error {
+	top := t.Lineage.Document().Top
+	t.directCalls.Add(1)
+	s, err := uplink.Call(ctx, t.mesh.Link, t.locateAncestor(top), kind)
+	if err == nil {
+		err = use(s)
 	}
-	err = t.Register.CheckUplink(ctx, s)
-	if t.selector.Current().Site != top {
+	isLastCall := t.directCalls.Add(-1) == 0
+	if s != nil && isLastCall && t.selector.Current().Site != top {
 		s.HangUp()
 	}
 	return err

@@ -73,6 +73,7 @@ type Tree struct {
 	selector *reparent.ParentSelector
 
 	routeTester *reparent.RouteTester
+	directCalls atomic.Int32 // running calls of CallTop
 	// formerRoots stores the root certificates under which sites signed before they joined this tree.
 	formerRoots   *formerRoots
 	moduleUplinks map[link.Kind]Uplink

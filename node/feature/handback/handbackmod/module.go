@@ -6,9 +6,11 @@ import (
 	"context"
 	"errors"
 	"io"
+	"net"
 	"slices"
 	"time"
 
+	"fengsui/federation/link"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -106,7 +108,8 @@ func (m *Module) open(h *module.Host) error {
 			return m.Observations.ServeHandBack(ctx, conn, child)
 		})
 	jobs, err := m.svc.Policies.Jobs()
-	jobs = append(jobs, background.Job{
+	callTop := func(ctx context.Context, use func(net.Conn) error) error { return m.tree.CallTop(ctx, link.KindBackup, use) }
+	jobs = append(jobs, m.svc.NewDirectJob(&m.Lineage, callTop), background.Job{
 		Name:  "take over from a lost node",
 		Pass:  background.Every(0, func(ctx context.Context) error { return m.svc.TakeOver(ctx, m.reassignWork) }),
 		Retry: task.Backoff{First: 200 * time.Millisecond, Max: 10 * time.Second},
