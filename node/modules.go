@@ -154,6 +154,7 @@ func assemble(opt Options) *Node {
 	n.doctor = addModule(n,
 		doctormod.New(n.mesh, n.storage, n.tree, n.policy, n.records, enrichment, n.detection, blocking, n.sensor,
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
+	reports.Hooks.ListFeeds = n.doctor.ListFeeds
 	remote.Hooks.Diagnose = n.doctor.Diagnose
 	addModule(n, storecatalogmod.New(n.records, search, cases, intel, assets, vulns, n.doctor))
 	addModule(n, inusemod.New(inusemod.Sources{

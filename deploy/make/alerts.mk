@@ -11,6 +11,6 @@ bench-province: ## time the pages, a report, a restart and a backup of a provinc
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkAgedProvince$$' -benchtime 1x -timeout 6h -v ./node/internal/integration \
 		$(addprefix -province-percent ,$(PERCENT)) $(addprefix -province-dir ,$(abspath $(KEEP))) $(addprefix -province-only-,$(ONLY))
 
-.PHONY: bench-county
-bench-county: ## time the monthly report of a county with 145 002 attackers, and check that the node stays under 1 GB
+.PHONY: bench-county-report
+bench-county-report: ## time the monthly report of a county with 145 002 attackers, and check that the node stays under 1 GB
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkBusyCounty$$' -benchtime 3x -timeout 30m -v ./node/internal/integration

@@ -143,7 +143,7 @@ func measurePeakMemory() (bytes int) {
 	return bytes
 }
 
-// BenchmarkBusyCounty drafts a month of 145,002 attackers with the limits of a small machine. Run it with make bench-county.
+// BenchmarkBusyCounty drafts a month of 145,002 attackers with the limits of a small machine. Run it with make bench-county-report.
 func BenchmarkBusyCounty(b *testing.B) {
 	const maxBytes = 1_000_000_000
 	c := newScannedCounty(newWorld(b), 5000, 40<<20, 20_000)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"fengsui/cascade/acts"
@@ -59,8 +60,9 @@ type Service struct {
 
 	Restored func() (time.Time, error) // when the site was last restored; may be nil
 
-	inbox   inbox
-	ownList ownList
+	inbox        inbox
+	ownList      ownList
+	expiredCount atomic.Uint64
 }
 
 // Entry is a report in a list, with its receipt counts. Head holds the report's identifying fields. A receiver is a

@@ -49,7 +49,7 @@ func spec() fsm.Spec { return fsm.Spec{Name: "reports", Kinds: Kinds(), Table: N
 // counter counts the given cases, and alerts of which one county tells nothing.
 func counter(code identity.Site, rows *[]cases.Row) *stats.Counter {
 	return &stats.Counter{
-		Site: code, RetentionDays: 200,
+		Site: code, RetentionDays: func() int { return 200 },
 		EachOpenVulnerability: func(func(identity.Site, string, int)) error { return nil },
 		Score:                 func(context.Context, string) (*int, error) { return nil, nil },
 		Sites: func() ([]stats.Site, error) {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/internal/timeutil"
+	"fengsui/node/infra/limits"
 	"fengsui/node/soc/stats"
 )
 
@@ -47,6 +48,9 @@ func (svc *Service) makeSpaceFor(ctx context.Context, h *Head, limit int) error 
 	if err == nil {
 		err = svc.commit(ctx, actionExpire, r, r.Content)
 	}
+	if err == nil {
+		svc.expiredCount.Add(1)
+	}
 	if errors.Is(err, ErrUnknown) || isConflict(err) { // another draft has just deleted it
 		return nil
 	}
@@ -54,3 +58,10 @@ func (svc *Service) makeSpaceFor(ctx context.Context, h *Head, limit int) error 
 }
 
 func (w *workflow) findLastUse() time.Time { return timeutil.Later(w.Period.To, w.lastStep().At) }
+
+// ListLimits returns the number of daily and unit reports when they were last listed, and how many have expired.
+func (svc *Service) ListLimits() []limits.Fixed {
+	return []limits.Fixed{{
+		Name: "daily and unit reports", Used: svc.ownList.frequentCount.Load(), Max: frequentReportsMax, Lost: svc.expiredCount.Load(),
+	}}
+}

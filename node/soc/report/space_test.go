@@ -62,5 +62,8 @@ func TestTheOldestDailyReportGivesWayAfterThreeYears(t *testing.T) {
 		if _, err := s.loadOwn("old"); !errors.Is(err, ErrUnknown) || len(must(s.listOwn())) != 3 {
 			t.Errorf("got %v and %d reports, want only the old daily one deleted", err, len(must(s.listOwn())))
 		}
+		if got := s.ListLimits()[0]; got.Used != 2 || got.Lost != 1 {
+			t.Errorf("got the limit %+v, want 2 used and 1 lost", got)
+		}
 	})
 }

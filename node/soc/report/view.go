@@ -11,6 +11,7 @@ import (
 	"io"
 	"slices"
 	"sync"
+	"sync/atomic"
 
 	"go.etcd.io/bbolt"
 
@@ -79,6 +80,8 @@ func (svc *Service) loadOwn(id string) (*report, error) {
 type ownList struct {
 	mu   sync.Mutex
 	byID map[string]*listedWorkflow
+
+	frequentCount atomic.Int64
 }
 
 type listedWorkflow struct {
@@ -94,14 +97,19 @@ func (svc *Service) listOwn() (list []workflow, err error) {
 	err = svc.Ledger.View(func(b *bbolt.Bucket) (err error) {
 		current := make(map[string]*listedWorkflow, len(cache.byID))
 		list = make([]workflow, 0, len(cache.byID))
+		var frequent int64
 		for _, id := range reportIDs(b) {
 			current[id], err = svc.readListed(b, id, cache.byID[id])
 			if err != nil {
 				return err
 			}
 			list = append(list, current[id].workflow)
+			if current[id].isFrequent() {
+				frequent++
+			}
 		}
 		cache.byID = current
+		cache.frequentCount.Store(frequent)
 		return nil
 	})
 	return list, err

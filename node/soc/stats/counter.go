@@ -31,7 +31,7 @@ import (
 type Counter struct {
 	Site          identity.Site
 	Tree          *topology.Lineage
-	RetentionDays int                    // retention of alerts
+	RetentionDays func() int             // retention of alerts
 	Sites         func() ([]Site, error) // this site and all below it
 	// Query runs a query across the tree of sites.
 	Query func(context.Context, *wire.Query) (*query.Answer, error)
@@ -110,7 +110,6 @@ type tally struct {
 	dailySums
 	countsGroups      bool
 	previousLacksDays bool
-	answered          map[identity.Site]bool // the sites that have answered a query in full
 }
 
 // Count returns the statistics of a period up to until, for one unit or, if unit is nil, for this site and all below
@@ -171,7 +170,6 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		topOnly:     topOnly,
 		siteNames:   map[string]string{},
 		units:       map[string]*Row{},
-		answered:    map[identity.Site]bool{},
 		incidents:   newItemList(),
 		openTickets: newItemList(),
 	}
@@ -357,10 +355,8 @@ func (t *tally) runQuery(ctx context.Context, filter string, aggregate *wire.Fig
 		all.Figures.Steps = append(all.Figures.Steps, a.Figures.GetSteps()...)
 	}
 	for _, s := range all.Sites {
-		if site := identity.Site(s.GetSite()); s.GetCompleteness() == wire.Answered {
-			t.answered[site] = true
-		} else {
-			t.addMissing(site)
+		if s.GetCompleteness() != wire.Answered {
+			t.addMissing(identity.Site(s.GetSite()))
 		}
 	}
 	return all, nil
@@ -429,7 +425,7 @@ func (t *tally) countAlerts(ctx context.Context) error {
 
 // RetentionStart returns the time before which alerts may have expired.
 func (c *Counter) RetentionStart() time.Time {
-	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays)
+	return time.Now().In(Beijing()).AddDate(0, 0, -c.RetentionDays())
 }
 
 func (t *tally) queriesExpiredAlerts() bool {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"maps"
 	"slices"
-	"time"
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/stats/daily"
@@ -12,7 +11,7 @@ import (
 
 // Reasons of a Gap.
 const (
-	GapUnmonitored = "unmonitored" // the site did not run, or nothing has come from it
+	GapUnmonitored = "unmonitored" // the site had no packets or logs, or nothing has come from it
 	GapLost        = "lost"        // alerts were gone before they were counted
 	GapCounting    = "counting"    // the daily totals are still being filled
 	GapGroups      = "groups"      // the alerts are counted, but not all groups and attackers
@@ -97,7 +96,7 @@ func (t *tally) findCoverage() error {
 			sitesByGap[key] = append(sitesByGap[key], t.siteName(site))
 		})
 	}
-	t.Coverage = &Coverage{NoData: len(sitesWithData) == 0, Gaps: listGaps(sitesByGap, len(sites))}
+	t.Coverage = &Coverage{NoData: len(sitesWithData) == 0 && t.Total[Alerts] == 0, Gaps: listGaps(sitesByGap, len(sites))}
 	eachRun(hasData, first, func(_ bool, first, last daily.Day) {
 		t.Coverage.Days = append(t.Coverage.Days, Dates{From: first.String(), To: last.String()})
 	})
@@ -133,22 +132,20 @@ func (t *tally) listCountedSites() []identity.Site {
 
 // listReasons returns for each day why a site lacks data, or "" if it does not.
 func (t *tally) listReasons(site identity.Site, first, end daily.Day, losses []daily.Loss) ([]string, error) {
-	wasRunning, err := t.Presence.ListDays(site, first, end)
+	wasMonitoring, err := t.Presence.ListDays(site, first, end)
 	if err != nil {
 		return nil, err
 	}
 	firstCounted := t.view.FindFirstCountedDay()
-	today := daily.DayOf(time.Now())
 	reasons := make([]string, end-first)
 	for day := first; day < end; day++ {
 		facts, hasAlerts := t.days[daily.SiteDay{Site: site, Day: day}]
-		runsNow := day == today && (site == t.Site || t.answered[site])
 		switch {
 		case day < firstCounted:
 			reasons[day-first] = GapCounting
 		case facts.lacksGroups:
 			reasons[day-first] = GapGroups
-		case !hasAlerts && !wasRunning[day-first] && !runsNow:
+		case !hasAlerts && !wasMonitoring[day-first]:
 			reasons[day-first] = GapUnmonitored
 		}
 	}

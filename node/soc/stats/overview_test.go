@@ -30,7 +30,7 @@ func tree(now time.Time) *Counter {
 		{"440300", "440000", "深圳市"},
 	}
 	weights := map[identity.Site]int{"440000": 1, "440100": 10, "440106": 100, "440111": 1000, "440300": 10000}
-	c := &Counter{Site: "440000", RetentionDays: 400, Sites: func() ([]Site, error) { return sites, nil }}
+	c := &Counter{Site: "440000", RetentionDays: func() int { return 400 }, Sites: func() ([]Site, error) { return sites, nil }}
 	in := func(scope string) map[identity.Site]int {
 		some := maps.Clone(weights)
 		maps.DeleteFunc(some, func(s identity.Site, _ int) bool { return scope != "" && !c.inScope(scope, s) })

@@ -20,12 +20,13 @@ type dailySums struct {
 	counted span
 	queried []span
 
-	alertsBySite map[identity.Site]int64
-	alertsByDay  map[daily.Day][4]int64 // by level, critical first
-	alertsByHour [24][4]int64
-	categories   map[string]int64
-	kinds        map[string]int64
-	days         map[daily.SiteDay]dayFacts // of those that have alerts
+	alertsBySite    map[identity.Site]int64
+	alertsOfLastDay map[identity.Site]int64
+	alertsByDay     map[daily.Day][4]int64 // by level, critical first
+	alertsByHour    [24][4]int64
+	categories      map[string]int64
+	kinds           map[string]int64
+	days            map[daily.SiteDay]dayFacts // of those that have alerts
 }
 
 type dayFacts struct {
@@ -65,11 +66,12 @@ func (t *tally) splitPeriod() {
 // addDailyTotals adds the alerts of the counted days and, if the tally counts groups, the groups of the whole period.
 func (t *tally) addDailyTotals(ctx context.Context) error {
 	t.dailySums = dailySums{
-		alertsBySite: map[identity.Site]int64{},
-		alertsByDay:  map[daily.Day][4]int64{},
-		categories:   map[string]int64{},
-		kinds:        map[string]int64{},
-		days:         map[daily.SiteDay]dayFacts{},
+		alertsBySite:    map[identity.Site]int64{},
+		alertsOfLastDay: map[identity.Site]int64{},
+		alertsByDay:     map[daily.Day][4]int64{},
+		categories:      map[string]int64{},
+		kinds:           map[string]int64{},
+		days:            map[daily.SiteDay]dayFacts{},
 	}
 	t.splitPeriod()
 	if t.view == nil {
@@ -118,6 +120,9 @@ func (t *tally) addAlertsOfDay(key daily.SiteDay, totals *daily.Totals, rows []C
 	}
 	t.alertsByDay[key.Day] = levels
 	t.alertsBySite[key.Site] += all
+	if key.Day == daily.DayOf(t.counted.to)-1 {
+		t.alertsOfLastDay[key.Site] = all
+	}
 	for _, counts := range rows {
 		counts[Alerts] += all
 		counts[High] += high
@@ -171,13 +176,23 @@ func (t *tally) findUndelivered(ctx context.Context) error {
 	if t.counted.from.IsZero() || isAlone {
 		return nil
 	}
-	answer, err := t.askSites(ctx, "*", t.counted, nil)
+	// A backlog ends with the newest alerts. The whole period is compared only if all sites answer, because this site
+	// would otherwise search its copies of millions of their alerts.
+	lastDay := span{t.counted.to.Add(-day), t.counted.to}
+	if err := t.compareWithSites(ctx, lastDay, t.alertsOfLastDay); err != nil || len(t.Missing) > 0 {
+		return err
+	}
+	return t.compareWithSites(ctx, t.counted, t.alertsBySite)
+}
+
+func (t *tally) compareWithSites(ctx context.Context, part span, counted map[identity.Site]int64) error {
+	answer, err := t.askSites(ctx, "*", part, nil)
 	if err != nil {
 		return err
 	}
 	for _, s := range answer.Sites {
 		site := identity.Site(s.GetSite())
-		if site != t.Site && (s.GetCompleteness() != wire.Answered || int64(s.GetMatched()) > t.alertsBySite[site]) {
+		if site != t.Site && (s.GetCompleteness() != wire.Answered || int64(s.GetMatched()) > counted[site]) {
 			t.addMissing(site)
 		}
 	}

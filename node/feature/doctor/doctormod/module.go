@@ -285,3 +285,6 @@ func (m *Module) fetchVitals(ctx context.Context, node string) (api.Vitals, erro
 	}
 	return membership.AskVitals(ctx, conn)
 }
+
+// ListFeeds returns this node's capture sources and senders of logs.
+func (m *Module) ListFeeds() []api.Feed { return m.inputStats.Feeds("").Feeds }

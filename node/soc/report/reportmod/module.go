@@ -59,6 +59,8 @@ type Hooks struct {
 	BlocksOnDevices func() ([]stats.BlockOrder, error)
 	// The node sets this to a method of availabilitymod.
 	EachTimeInService func(visit func(from, to time.Time)) error
+	// The node sets this to a method of doctormod.
+	ListFeeds func() []api.Feed
 }
 
 // Risk provides the current vulnerabilities and security posture score of a scope, which is a site and the sites below
@@ -103,6 +105,8 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.svc = m.newService()
+	m.Limits.WatchFixed(m.svc.ListLimits)
+	m.Limits.WatchFixed(m.svc.Totals.ListLimits)
 	m.scheduler = report.NewScheduler(m.svc, m.dispatch.Service.Notifier.Send, m.Recorder.RecordCall)
 	m.Lifecycle.Add(lifecycle.Service{
 		Name: "reports",
@@ -137,7 +141,7 @@ func (m *Module) newService() *report.Service {
 		Counter: &stats.Counter{
 			Site:                  m.Site,
 			Tree:                  &m.Lineage, // the tree of sites
-			RetentionDays:         min(m.Config.History.Days, m.Config.Store.AlertDays),
+			RetentionDays:         m.findRetentionDays,
 			Sites:                 m.cases.Sites,
 			Cases:                 m.cases.Engine.Each,
 			Totals:                m.newTotals(),
@@ -211,6 +215,7 @@ func (m *Module) runReports(ctx context.Context) error {
 	}
 	m.Jobs.Run(ctx,
 		m.newTotalsJob(),
+		m.newPresenceJob(),
 		newJob("draft scheduled reports", m.scheduler.DraftDue),
 		newJob("notify of reports", func(ctx context.Context) error {
 			return m.svc.NotifyWaiting(ctx, m.dispatch.Service.Notifier.Send)

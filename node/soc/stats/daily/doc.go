@@ -16,5 +16,5 @@
 // A [View] adds, in memory, the alerts and decisions that the leader has not stored yet. Every node therefore gives
 // current counts, also on a full disk.
 //
-// [Presence] records on which days each site ran, which tells a quiet day from one without monitoring.
+// [Presence] records on which days each site had input, which tells a quiet day from one without monitoring.
 package daily

@@ -2,63 +2,74 @@ package daily
 
 import (
 	"bytes"
-	"fmt"
+	"slices"
 	"strconv"
+	"strings"
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/storage/lwwstore"
 )
 
-// daysPerBitmap is the number of days that one observation covers.
-const daysPerBitmap = 256
+const (
+	// daysPerBitmap is the number of days that one observation covers.
+	daysPerBitmap = 256
+	// pastOwner owns the days before a site began to record them. No node has this name.
+	pastOwner = "(past)"
+)
 
-// Presence records the days on which sites were running. A site knows that of itself, and tells the sites above when
-// it reaches them. These also note when it is online, which is all that they learn from an earlier release.
+// Presence records the days on which sites were monitoring. A site knows that of itself, and tells the sites above
+// when it reaches them. For a site of an earlier release, these go by what they have seen of it.
+//
+// A key is the number of a bitmap and its owner. Each node owns its bitmaps, so that none overwrites another's days.
 type Presence struct {
 	site     identity.Site
-	seen     *lwwstore.Collection[[]byte] // by site and number of the bitmap
-	reported *lwwstore.Collection[[]byte] // the origin's own bitmaps
+	reported *lwwstore.Collection[[]byte] // owned by the origin's nodes
+	seen     *lwwstore.Collection[[]byte] // owned by the sites below
 }
 
 // NewPresence returns the record. Call it before the observation store runs.
 func NewPresence(observations *lwwstore.Store) *Presence {
-	const maxBitmaps = 100
+	const maxBitmaps = 1000
 	return &Presence{
 		site: observations.Site(),
 		seen: lwwstore.NewCollection[[]byte](observations, lwwstore.Options{Name: "days seen", TTL: Retention}),
 		reported: lwwstore.NewCollection[[]byte](observations, lwwstore.Options{
-			Name: "days in service", ReplicateUp: true, MaxKeysPerOrigin: maxBitmaps, TTL: Retention,
+			Name: "days monitored", ReplicateUp: true, MaxKeysPerOrigin: maxBitmaps, TTL: Retention,
 		}),
 	}
 }
 
-func locateBit(d SiteDay) (key string, index int, mask byte) {
-	day := max(int(d.Day), 0)
-	return d.Site.String() + "/" + strconv.Itoa(day/daysPerBitmap), day % daysPerBitmap / 8, 1 << (day % 8)
+func locateBit(day Day) (prefix string, index int, mask byte) {
+	n := max(int(day), 0)
+	return strconv.Itoa(n/daysPerBitmap) + "/", n % daysPerBitmap / 8, 1 << (n % 8)
 }
 
-// Record notes that sites were running on some days. It writes only what is new.
-func (p *Presence) Record(days []SiteDay) error {
-	var own []SiteDay
-	for _, d := range days {
-		if d.Site == p.site {
-			own = append(own, d)
-		}
-	}
-	err := p.setBits(p.seen, days)
-	if err == nil {
-		err = p.setBits(p.reported, own)
-	}
-	if err != nil {
-		return fmt.Errorf("update the daily totals: %w", err)
-	}
-	return nil
+// RecordOwn notes the days on which a node of this site has received packets or logs.
+func (p *Presence) RecordOwn(node string, days ...Day) error {
+	return p.setBits(p.reported, node, days)
 }
 
-func (p *Presence) setBits(bitmaps *lwwstore.Collection[[]byte], days []SiteDay) error {
+// RecordSeen notes the days on which a site below appeared to be monitoring.
+func (p *Presence) RecordSeen(site identity.Site, days ...Day) error {
+	return p.setBits(p.seen, site.String(), days)
+}
+
+// RecordPast notes the days on which this site ran before it recorded any. Only the first call has an effect.
+func (p *Presence) RecordPast(days []Day) error {
+	// Day 0 marks that call. It also shows the sites above that this one reports its days, even if it has none.
+	prefix, _, _ := locateBit(0)
+	if _, found, err := p.reported.Get(p.site, prefix+pastOwner); found || err != nil {
+		return err
+	}
+	return p.setBits(p.reported, pastOwner, append([]Day{0}, days...))
+}
+
+// setBits writes only what is new.
+func (p *Presence) setBits(bitmaps *lwwstore.Collection[[]byte], owner string, days []Day) error {
 	changed := map[string][]byte{}
-	for _, d := range days {
-		key, index, mask := locateBit(d)
+	for _, day := range days {
+		prefix, index, mask := locateBit(day)
+		key := prefix + owner
 		if bitmap := changed[key]; bitmap != nil {
 			bitmap[index] |= mask
 			continue
@@ -80,25 +91,29 @@ func (p *Presence) setBits(bitmaps *lwwstore.Collection[[]byte], days []SiteDay)
 	return bitmaps.PutAll(changed)
 }
 
-// ListDays reports for each day from first up to end whether a site is known to have run.
-func (p *Presence) ListDays(site identity.Site, first, end Day) (wasRunning []bool, err error) {
-	var loadedKey string
-	var seen, reported []byte
+// ListDays reports for each day from first up to end whether a site is known to have been monitoring.
+func (p *Presence) ListDays(site identity.Site, first, end Day) (wasMonitoring []bool, _ error) {
+	byPrefix := map[string][][]byte{}
+	err := p.reported.Each(site, "", func(item lwwstore.Item[[]byte]) bool {
+		prefix := item.Key[:strings.IndexByte(item.Key, '/')+1]
+		byPrefix[prefix] = append(byPrefix[prefix], item.Value)
+		return true
+	})
+	if err != nil {
+		return nil, err
+	}
+	reportsItself := len(byPrefix) > 0
 	for day := first; day < end; day++ {
-		key, index, mask := locateBit(SiteDay{Site: site, Day: day})
-		if key != loadedKey {
-			loadedKey = key
-			seen, _, err = p.seen.Get(p.site, key)
-			// After a restore, the parent hands back days whose alerts this site no longer has.
-			if err == nil && site != p.site {
-				reported, _, err = p.reported.Get(site, key)
-			}
+		prefix, index, mask := locateBit(day)
+		if !reportsItself && byPrefix[prefix] == nil {
+			seen, _, err := p.seen.Get(p.site, prefix+site.String())
 			if err != nil {
 				return nil, err
 			}
+			byPrefix[prefix] = [][]byte{seen}
 		}
 		isSet := func(bitmap []byte) bool { return index < len(bitmap) && bitmap[index]&mask != 0 }
-		wasRunning = append(wasRunning, isSet(seen) || isSet(reported))
+		wasMonitoring = append(wasMonitoring, slices.ContainsFunc(byPrefix[prefix], isSet))
 	}
-	return wasRunning, nil
+	return wasMonitoring, nil
 }

@@ -4,9 +4,11 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"sync/atomic"
 	"time"
 
 	"fengsui/node/infra/clockguard"
+	"fengsui/node/infra/limits"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore"
@@ -52,6 +54,9 @@ type Config struct {
 type Service struct {
 	cfg   Config
 	store store
+
+	attackBytes atomic.Int64
+	droppedDays atomic.Uint64 // that have lost their attacks
 
 	hasRewound bool
 	isBehind   bool
@@ -127,10 +132,25 @@ func (s *Service) storePortion(ctx context.Context, end position) error {
 
 func (s *Service) dropOldLists(p *progress) error {
 	now := s.cfg.Clock.Now()
-	if err := s.store.dropOldest(groupsValue, p.GroupBytes, s.cfg.MaxBytes/groupsDivisor, p, now); err != nil {
+	if _, err := s.store.dropOldest(groupsValue, p.GroupBytes, s.cfg.MaxBytes/groupsDivisor, p, now); err != nil {
 		return err
 	}
-	return s.store.dropOldest(attacksValue, p.AttackBytes, s.cfg.MaxBytes/attacksDivisor, p, now)
+	dropped, err := s.store.dropOldest(attacksValue, p.AttackBytes, s.cfg.MaxBytes/attacksDivisor, p, now)
+	s.droppedDays.Add(dropped)
+	var total int64
+	for _, size := range p.AttackBytes {
+		total += size
+	}
+	s.attackBytes.Store(total)
+	return err
+}
+
+// ListLimits returns the bytes of the lists of attacks, and how many days have lost theirs. Dropping the groups of a
+// day changes none of its counts, and so is no loss. It is safe for concurrent use.
+func (s *Service) ListLimits() []limits.Fixed {
+	return []limits.Fixed{{
+		Name: "daily lists of attackers", Used: s.attackBytes.Load(), Max: s.cfg.MaxBytes / attacksDivisor, Lost: s.droppedDays.Load(),
+	}}
 }
 
 func (s *Service) loadView(end position) (*View, error) {

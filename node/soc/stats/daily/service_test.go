@@ -3,6 +3,7 @@ package daily_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
@@ -140,6 +141,9 @@ func TestTheOldestDaysLoseTheirListsButNotTheirTotals(t *testing.T) {
 	s.StoreAll()
 	s.StoreAll()
 	checkSums(t, "beyond the limit", s, sums{alerts: 1000, groups: 500, attacks: 200})
+	if got := s.ListLimits()[0]; got.Lost != 3 || got.Used == 0 || got.Used > got.Max {
+		t.Errorf("got the limit %+v, want 3 days lost, and the others within it", got)
+	}
 	raiseScans(s, 5, 1)
 	checkSums(t, "with late alerts", s, sums{alerts: 1002, groups: 501, attacks: 201, inexactDays: 1})
 }
@@ -151,4 +155,18 @@ func TestADayMayBeLargerThanAnObservation(t *testing.T) {
 	raiseScans(s, 1, attackers)
 	s.StoreAll()
 	checkSums(t, "in two portions", s, sums{alerts: 2 * attackers, groups: attackers, attacks: attackers})
+}
+
+func TestASitesDaysAreThoseOfAllItsNodesAndOfItsPast(t *testing.T) {
+	p := dailytest.New(t, city).Presence
+	errRecord := errors.Join(
+		p.RecordPast([]daily.Day{255}),
+		p.RecordOwn("n1", 256),
+		p.RecordOwn("n2", 258),
+		p.RecordPast([]daily.Day{255, 256, 257}), // after a restart; the site ran without input on the last
+	)
+	got, err := p.ListDays(city, 254, 259)
+	if want := []bool{false, true, true, false, true}; errRecord != nil || err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v, %v; want %v", got, errRecord, err, want)
+	}
 }

@@ -161,7 +161,7 @@ func (s *store) save(tallies map[SiteDay]*tally, p *progress) error {
 
 // dropOldest deletes one of the lists from the oldest days, until the others fit into limit. It spares the days that
 // still get alerts: the last two, and those that are being read back.
-func (s *store) dropOldest(value string, sizes map[Day]int64, limit int64, p *progress, now time.Time) error {
+func (s *store) dropOldest(value string, sizes map[Day]int64, limit int64, p *progress, now time.Time) (dropped uint64, _ error) {
 	maps.DeleteFunc(sizes, func(day Day, _ int64) bool { return day < DayOf(now.Add(-Retention)) })
 	var total int64
 	for _, day := range slices.Backward(slices.Sorted(maps.Keys(sizes))) {
@@ -170,11 +170,12 @@ func (s *store) dropOldest(value string, sizes map[Day]int64, limit int64, p *pr
 			continue
 		}
 		if err := s.deleteValues(value, day, p.Sites); err != nil {
-			return err
+			return dropped, err
 		}
 		delete(sizes, day)
+		dropped++
 	}
-	return nil
+	return dropped, nil
 }
 
 func (s *store) deleteValues(value string, day Day, sites []identity.Site) error {

@@ -78,13 +78,17 @@ func (s *Site) Decide(g *triage.Group, handling triage.Handling) {
 
 // RecordRunning notes that sites ran on the days from that of first to that of last.
 func (s *Site) RecordRunning(first, last time.Time, sites ...identity.Site) {
-	var days []daily.SiteDay
+	var days []daily.Day
+	for day := daily.DayOf(first); day <= daily.DayOf(last); day++ {
+		days = append(days, day)
+	}
 	for _, site := range sites {
-		for day := daily.DayOf(first); day <= daily.DayOf(last); day++ {
-			days = append(days, daily.SiteDay{Site: site, Day: day})
+		if site == s.Config.Observations.Site() {
+			s.check(s.Presence.RecordOwn("n1", days...))
+		} else {
+			s.check(s.Presence.RecordSeen(site, days...))
 		}
 	}
-	s.check(s.Presence.Record(days))
 }
 
 // StoreAll does the work of a new leader until none is left.
