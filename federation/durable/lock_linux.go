@@ -29,7 +29,7 @@ func funlock(f *os.File) error { return unix.Flock(int(f.Fd()), unix.LOCK_UN) }
 // It returns 0 if the disk is out of inodes, because no new file can use the space.
 func FreeSpace(path string) (uint64, error) {
 	st, err := statfs(path)
-	if isOutOfInodes(&st) {
+	if isOutOfInodes(path, &st) {
 		return 0, nil
 	}
 	return st.Bavail * uint64(st.Bsize), err
@@ -38,13 +38,24 @@ func FreeSpace(path string) (uint64, error) {
 // IsOutOfInodes reports whether the disk of path is known to have next to no inodes left.
 func IsOutOfInodes(path string) bool {
 	st, err := statfs(path)
-	return err == nil && isOutOfInodes(&st)
+	return err == nil && isOutOfInodes(path, &st)
 }
 
-func isOutOfInodes(st *unix.Statfs_t) bool {
+func isOutOfInodes(dir string, st *unix.Statfs_t) bool {
 	const minFreeInodes = 16 // a few come and go with temporary files
 	// Some file systems have no limit, and report no total.
-	return st.Files > 0 && st.Ffree < minFreeInodes
+	if st.Files <= minFreeInodes || st.Ffree >= minFreeInodes {
+		return false
+	}
+	if st.Ffree > 0 {
+		return true
+	}
+	// Others report a total but never a free inode, so try to take one. The file has no name, and leaves no trace.
+	fd, err := unix.Open(dir, unix.O_TMPFILE|unix.O_WRONLY|unix.O_CLOEXEC, 0o600)
+	if err == nil {
+		_ = unix.Close(fd) // nothing was written
+	}
+	return IsDiskFull(err)
 }
 
 // VolumeSize returns the size in bytes of the file system that holds path.

@@ -7,6 +7,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"fengsui/internal/testenv"
 )
 
 // findDescriptor returns this process's file descriptor for a path.
@@ -57,5 +59,28 @@ func TestReleaseUnlocksWhileAChildIsStarting(t *testing.T) {
 	}
 	if err := release(); err != nil {
 		t.Fatal(err)
+	}
+}
+
+func TestOddCountsOfInodesAreNoFullDisk(t *testing.T) {
+	for _, st := range []unix.Statfs_t{{}, {Files: 1, Ffree: 1}, {Files: 1000}, {Files: 1000, Ffree: 1<<64 - 1}} {
+		if isOutOfInodes(t.TempDir(), &st) {
+			t.Errorf("%d of %d inodes free on a writable disk: got true, want false", st.Ffree, st.Files)
+		}
+	}
+}
+
+func TestADiskWithoutInodesHasNoFreeSpace(t *testing.T) {
+	testenv.Root(t)
+	dir := t.TempDir()
+	if err := unix.Mount("tmpfs", dir, "tmpfs", 0, "size=1m,nr_inodes=50"); err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = unix.Unmount(dir, unix.MNT_DETACH) })
+	for err := error(nil); err == nil; {
+		_, err = os.MkdirTemp(dir, "")
+	}
+	if free, err := FreeSpace(dir); free != 0 || err != nil {
+		t.Errorf("FreeSpace() = %d, %v, want 0", free, err)
 	}
 }
