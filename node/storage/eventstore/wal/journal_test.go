@@ -311,6 +311,25 @@ func TestAJournalThatFillsWhileIdleLooksForRoom(t *testing.T) {
 	})
 }
 
+func TestAJournalRecoversWithoutAnotherBatch(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		j := open(t, Config{Dir: t.TempDir(), SegmentBytes: 1000, BytesMax: 4000, FreeMin: 1 << 60})
+		go func() { _ = j.Run(t.Context()) }()
+		j.Offer(batch("dropped"))
+		<-time.After(10 * flushInterval)
+		if err := j.Stats().Err; !errors.Is(err, ErrFull) {
+			t.Errorf("on a full disk: got %v, want %v", err, ErrFull)
+		}
+		j.mu.Lock()
+		j.cfg.FreeMin = 1 // as if the disk had grown
+		j.mu.Unlock()
+		<-time.After(10 * flushInterval)
+		if err := j.Stats().Err; err != nil {
+			t.Errorf("with free space: got %v, want nil", err)
+		}
+	})
+}
+
 func TestAFullDiskIsNoEnd(t *testing.T) {
 	testenv.Root(t)
 	dir := t.TempDir()

@@ -193,6 +193,15 @@ func (j *Journal) reserveSpace(h *header, n int64) (*segment, error) {
 	return s, nil
 }
 
+// hasSpaceForSegment reports whether a whole segment fits on the disk and, once the oldest may be evicted, in the journal.
+func (j *Journal) hasSpaceForSegment() bool {
+	free, err := durable.FreeSpace(j.cfg.Dir)
+	if err != nil || free < j.cfg.FreeMin+uint64(j.cfg.SegmentBytes) {
+		return false
+	}
+	return j.bytes+j.cfg.SegmentBytes <= j.cfg.BytesMax || len(j.segments) > 1 && !j.isPinned(j.segments[1].totalsBefore)
+}
+
 // evictUntilFits removes the oldest segments until n more bytes fit. It returns ErrFull if they do not fit and the
 // oldest segment must stay.
 func (j *Journal) evictUntilFits(n int64) error {
