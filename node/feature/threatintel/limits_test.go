@@ -120,3 +120,16 @@ func TestWhatDoesNotFitTheMemoryIsRefusedAndCounted(t *testing.T) {
 		t.Errorf("%d did not fit: %v", unfit, err)
 	}
 }
+
+func TestASmallerShareOfMemoryKeepsStoredSources(t *testing.T) {
+	s := newSite(t)
+	s.take("vast", names(1000, 6000), false)
+	cfg := s.cfg
+	cfg.UpdateBytesMax = int(s.Bytes()) / 2
+	s.Service = must(Open(cfg))
+	_, err := s.Import(t.Context(), Import{Source: "more", Content: []byte(names(0, 10))})
+	if !errors.Is(err, docstore.ErrFull) {
+		t.Errorf("Import() = %v, want %v", err, docstore.ErrFull)
+	}
+	s.is("n1000.example", claim.Active)
+}

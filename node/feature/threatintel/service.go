@@ -45,7 +45,9 @@ type Config struct {
 	Events    hunt.Store // nil if this node stores no events
 	Adoptions Adoptions  // supplies the indicators adopted from the sites below; may be nil
 	BytesMax  int        // memory limit for all claims; 0 means the maximum, 800 MiB
-	Logger    *slog.Logger
+	// UpdateBytesMax is a lower limit that only refuses updates, and never unloads stored sources. 0 means BytesMax.
+	UpdateBytesMax int
+	Logger         *slog.Logger
 
 	Jobs *background.Runner
 	// Issue signs a document and issues it to the sites below.
@@ -91,6 +93,7 @@ type Service struct {
 // Open loads and activates the intelligence that this node already has, so that it applies from the first packet.
 func Open(cfg Config) (svc *Service, err error) {
 	cfg.BytesMax = min(cmp.Or(cfg.BytesMax, bytesMax), bytesMax)
+	cfg.UpdateBytesMax = min(cmp.Or(cfg.UpdateBytesMax, bytesMax), cfg.BytesMax)
 	svc = &Service{
 		cfg: cfg, seed: maphash.MakeSeed(), parts: partStore{cfg.Dir, cfg.Docs.Sealer},
 		sources:       docstore.Open[*sourceDoc](cfg.Docs, "sources of intelligence", sourcesMax),

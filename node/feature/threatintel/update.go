@@ -29,7 +29,7 @@ const (
 func (svc *Service) storeFullError() error {
 	return fmt.Errorf("%w: the intelligence store is limited to %d MiB of memory, and a source to %d parts; remove a source",
 		docstore.ErrFull,
-		svc.cfg.BytesMax>>20, partsMax)
+		svc.cfg.UpdateBytesMax>>20, partsMax)
 }
 
 // Import is a request to import a file into a source. The source is created if it does not exist.
@@ -190,7 +190,7 @@ func (svc *Service) update(ctx context.Context, doc sourceDoc, d *delivery) (Upd
 	// w.old is the source as it is currently loaded in memory.
 	w.sourceIndex, w.old = w.findSource(svc.cfg.Site, doc.Name)
 	// w.bytes is the memory that the intelligence store already uses.
-	w.freeBytes = svc.cfg.BytesMax - w.bytes
+	w.freeBytes = max(svc.cfg.UpdateBytesMax-w.bytes, 0)
 	// Every claim has a unique time of addition, which readers use as a cursor. The new claims begin now, or one
 	// microsecond after the source's newest claim if that is later.
 	w.nextAdded = w.now

@@ -228,9 +228,10 @@ var settable = [Count]Limit{
 		ItemBytes:   1,
 		Description: Text{"threat intelligence in memory", "内存中的威胁情报"},
 		WhenReached: Text{
-			"An update that does not fit is refused. A source that does not fit shows the error, and keeps its earlier content if that fits. " +
+			"An update that does not fit is refused. Stored sources and those from above are loaded up to 800 MiB, " +
+				"unless the key is set. A source that does not fit shows the error, and keeps its earlier content if that fits. " +
 				"A node with a lower limit than the others can lack sources that they match.",
-			"拒绝放不下的更新。放不下的情报源显示错误；其原有内容放得下时继续使用。上限低于其他节点的节点可能缺少部分情报源。",
+			"拒绝放不下的更新。未设置此配置项时，已保存的和上级下发的情报源最多可加载 800 MiB。放不下的情报源显示错误；其原有内容放得下时继续使用。上限低于其他节点的节点可能缺少部分情报源。",
 		},
 	},
 	APIEndpoints: {
