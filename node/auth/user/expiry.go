@@ -21,10 +21,21 @@ const (
 	noticeDivisor    = 4 // a notice takes at most the last quarter of a period
 )
 
-// carryOverTokens stores tokens again after their owner has changed the password, which has advanced the account's epoch
+// isPasswordChangeDue reports whether a password has expired, or is in the last quarter of its validity.
+func isPasswordChangeDue(a *storedAccount, r Rules, now time.Time) bool {
+	validity := time.Duration(r.PasswordDays) * day
+	return now.Sub(timeutil.FromNanos(a.Set)) >= validity-validity/noticeDivisor
+}
+
+// carryOverTokens stores the tokens of oldEpoch again after their owner has changed the password, which has advanced the account's epoch
 // by one. They stay invalid if anything else has advanced it too. Separate commands are used so that nodes of earlier
 // releases reach the same state.
-func (svc *Service) carryOverTokens(ctx context.Context, tokens []tokenEntry) error {
+func (svc *Service) carryOverTokens(ctx context.Context, account, oldEpoch uint32) error {
+	// Reading them after the change leaves out those that were revoked before it. EndToken handles later revocations.
+	tokens, err := svc.loadTokensOfEpoch(account, oldEpoch, time.Now())
+	if err != nil {
+		return err
+	}
 	const timeout = 30 * time.Second
 	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), timeout) // a closed browser must not end the tokens
 	defer cancel()
@@ -48,11 +59,11 @@ type EndingToken struct {
 // ListEndingTokens returns the tokens that need a successor, the earliest first. A successor is a later token of the
 // same account and name.
 func (svc *Service) ListEndingTokens(now time.Time) (list []EndingToken, _ error) {
-	tokens, err := svc.loadUnrevokedTokens()
+	tokens, err := svc.loadLongLivedTokens()
 	for _, t := range tokens {
 		until := timeutil.FromNanos(t.Until)
 		lifetime, left := time.Duration(t.Until-t.CreatedAt), until.Sub(now)
-		if lifetime <= shortTokenTTL || left > min(maxTokenNotice, lifetime/noticeDivisor) || left < -endedTokenNotice {
+		if left > min(maxTokenNotice, lifetime/noticeDivisor) || left < -endedTokenNotice {
 			continue
 		}
 		isSuccessor := func(other tokenRecord) bool {

@@ -14,26 +14,47 @@ func (s *site) makeToken(name string, lifetime time.Duration) string {
 	return token
 }
 
-func TestTokensOutliveAPasswordChangeButNotAReset(t *testing.T) {
+func TestTokensOutliveOnlyTheRoutineChangeOfPassword(t *testing.T) {
+	for days, isRoutine := range map[time.Duration]bool{1: false, 22: false, 23: true, 31: true} {
+		synctest.Test(t, func(t *testing.T) {
+			s := open(t)
+			s.cfg.Rules.PasswordDays = 30
+			s.hire("admin", RoleSystem)
+			tokens := []string{s.makeToken("backup", 365*day), s.makeToken("monitor", 365*day)}
+			until := time.Now().Add(365 * day)
+			<-time.After(days * day)
+			_, err := s.SetPassword(t.Context(), s.me(s.knock("admin").Token), good, "Another 7 Passes!")
+			s.must(err)
+			for _, token := range tokens {
+				got, err := s.Session(token, true)
+				if isValid := err == nil && got.Until.Equal(until); isValid != isRoutine {
+					t.Errorf("a change after %d days: got %+v, %v; want valid = %t", int(days), got, err, isRoutine)
+				}
+			}
+			if ended, err := s.ListEndingTokens(time.Now()); err != nil || (len(ended) == 0) != isRoutine {
+				t.Errorf("a change after %d days: ListEndingTokens() = %v, %v; want just the ended tokens", int(days), ended, err)
+			}
+		})
+	}
+}
+
+func TestATokenRevokedDuringAChangeOfPasswordIsNotRevived(t *testing.T) {
 	s := open(t)
 	session := s.hire("admin", RoleSystem)
-	tokens := []string{s.makeToken("backup", 365*day), s.makeToken("monitor", 365*day)}
-	until := s.me(tokens[0]).Until
-	_, err := s.SetPassword(t.Context(), s.me(session), good, "Another 7 Passes!")
+	token := s.makeToken("backup", 365*day)
+	before, err := s.tokensOf(1, time.Now())
 	s.must(err)
-	if got := s.me(tokens[0]).Until; !got.Equal(until) {
-		t.Errorf("the token ends at %v, want %v as before", got, until)
-	}
-	if got := s.me(tokens[1]).TokenName; got != "monitor" {
-		t.Errorf("the second token is %q, want monitor", got)
-	}
-	if _, err := s.Session(session, true); !errors.Is(err, ErrNoSession) {
-		t.Errorf("the old session gives %v, want ErrNoSession", err)
-	}
-	_, err = s.Reset(t.Context(), 1)
+	_, err = s.SetPassword(t.Context(), s.me(session), good, "Another 7 Passes!")
 	s.must(err)
-	if _, err := s.Session(tokens[0], true); !errors.Is(err, ErrNoSession) {
-		t.Errorf("after a reset the token gives %v, want ErrNoSession", err)
+	s.must(s.revokeToken(t.Context(), before[0]))
+
+	// This is the command of a carry-over that read the token before the revocation.
+	carried := before[0]
+	carried.SessionEpoch++
+	_, err = s.propose(t.Context(), KindToken, tokenCommand{Digest: carried.digest[:], Create: &carried.tokenRecord})
+	s.must(err)
+	if _, err := s.Session(token, true); !errors.Is(err, ErrNoSession) {
+		t.Errorf("the revoked token gives %v, want ErrNoSession", err)
 	}
 }
 

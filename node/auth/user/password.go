@@ -22,7 +22,7 @@ type WeakPasswordError struct{ Reason string }
 func (w *WeakPasswordError) Error() string { return "the new password is not taken: " + w.Reason }
 
 // SetPassword changes the user's own password. It ends all of the user's sessions, and returns a new token for the
-// caller. The user's API tokens stay valid, because the rules demand a new password more often than they last.
+// caller. API tokens end too, as they must after a theft, unless this is the routine change that the rules demand.
 func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, newPassword string) (string, error) {
 	a, err := svc.loadAccount(s.Account.Number)
 	if err != nil {
@@ -53,20 +53,17 @@ func (svc *Service) SetPassword(ctx context.Context, s *Session, oldPassword, ne
 			return "", &WeakPasswordError{fmt.Sprintf("it is one of the last %d", rules.PasswordHistory+1)}
 		}
 	}
-	verifier := svc.newVerifier(newPassword)
-	tokens, err := svc.tokensOf(a.Number, time.Now())
-	if err != nil {
-		return "", err
-	}
 	// KindCredentials is the ledger command that changes an account's credentials.
 	if _, err := svc.propose(ctx, KindCredentials, credentialCommand{
 		Number:   a.Number,
-		Password: verifier,
+		Password: svc.newVerifier(newPassword),
 	}); err != nil {
 		return "", err
 	}
-	if err := svc.carryOverTokens(ctx, tokens); err != nil {
-		return "", err
+	if isPasswordChangeDue(a, rules, time.Now()) {
+		if err := svc.carryOverTokens(ctx, a.Number, a.SessionEpoch); err != nil {
+			return "", err
+		}
 	}
 	a, err = svc.loadAccount(a.Number)
 	if err != nil {

@@ -402,11 +402,23 @@ func (svc *Service) EndToken(ctx context.Context, user uint32, id string) error 
 	}
 	for _, t := range list {
 		if sessionID(t.digest) == id {
-			_, err := svc.propose(ctx, KindToken, tokenCommand{Digest: t.digest[:]})
-			return err
+			return svc.revokeToken(ctx, t)
 		}
 	}
 	return refuse(codeMissing, "there is no such token")
+}
+
+// revokeToken deletes a token. If the account's epoch has advanced meanwhile, carryOverTokens may be about to store the
+// token again, so all of the account's sessions and tokens are ended.
+func (svc *Service) revokeToken(ctx context.Context, t tokenEntry) error {
+	if _, err := svc.propose(ctx, KindToken, tokenCommand{Digest: t.digest[:]}); err != nil {
+		return err
+	}
+	a, err := svc.loadAccount(t.User)
+	if err == nil && a.SessionEpoch != t.SessionEpoch {
+		_, err = svc.propose(ctx, KindSession, sessionCommand{User: t.User})
+	}
+	return err
 }
 
 // MakeToken creates an API token that lets a program act for a user, with limited rights and for a limited time. The

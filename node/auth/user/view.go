@@ -139,13 +139,31 @@ func (svc *Service) tokensOf(accountNumber uint32, now time.Time) (list []tokenE
 	return list, err
 }
 
-// loadUnrevokedTokens returns the tokens of all accounts that are valid or have only expired. A token's Until is no later
-// than the expiry of its account.
-func (svc *Service) loadUnrevokedTokens() (list []tokenRecord, err error) {
+// loadTokensOfEpoch returns an account's unexpired tokens of one epoch.
+func (svc *Service) loadTokensOfEpoch(account, epoch uint32, now time.Time) (list []tokenEntry, err error) {
+	err = svc.view(func(bucket *bbolt.Bucket) error {
+		forEachRecord(bucket, prefixToken, func(digest []byte, r *tokenRecord) {
+			if r.User == account && r.SessionEpoch == epoch && r.Until > now.UnixNano() {
+				list = append(list, tokenEntry{[32]byte(digest), *r})
+			}
+		})
+		return nil
+	})
+	return list, err
+}
+
+// loadLongLivedTokens returns the long-lived tokens of all accounts, except those that were revoked. Until is brought
+// forward to the expiry of the account, or to the change of password that has ended the token.
+func (svc *Service) loadLongLivedTokens() (list []tokenRecord, err error) {
 	err = svc.view(func(bucket *bbolt.Bucket) error {
 		forEachRecord(bucket, prefixToken, func(_ []byte, r *tokenRecord) {
 			a, err := readAccount(bucket, r.User)
-			if err != nil || r.SessionEpoch != a.SessionEpoch {
+			switch {
+			case err != nil, time.Duration(r.Until-r.CreatedAt) <= shortTokenTTL:
+				return
+			case r.SessionEpoch+1 == a.SessionEpoch && a.Set > r.CreatedAt:
+				r.Until = min(r.Until, a.Set)
+			case r.SessionEpoch != a.SessionEpoch:
 				return
 			}
 			if a.ExpiresAt != 0 {
