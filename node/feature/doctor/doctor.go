@@ -90,7 +90,8 @@ type Doctor struct {
 	Clock           *clockguard.Guard
 	Config          *config.Config
 	Version         string
-	DataLocations   []DataLocation
+	ConfigInForce   func() *config.Config // includes the retention that a site above has set
+	DataLocations   func() []DataLocation
 	Signer          journal.Signer
 	Expires         func() time.Time // expiry of the node's certificate
 	Node            func(context.Context) (Node, error)
@@ -201,7 +202,7 @@ func (d *Doctor) gatherFacts(ctx context.Context) (*facts, error) {
 		Node:       n,
 		machine:    readMachine(d.Config.Data),
 		now:        time.Now(),
-		config:     d.Config,
+		config:     d.ConfigInForce(),
 		nodeVitals: d.Nodes(ctx, n.Status.Cluster.Nodes),
 	}, nil
 }
@@ -231,7 +232,7 @@ func (d *Doctor) Diagnose(ctx context.Context) (api.Diagnosis, error) {
 	}
 	out.Findings = append(out.Findings, f.damageFindings()...)
 	out.Storage, err = d.sizesCache.get(sizesCacheTTL, func() (list []api.Stored, _ error) {
-		for _, s := range d.DataLocations {
+		for _, s := range d.DataLocations() {
 			stored := api.Stored{Kind: s.Kind, Days: s.Days}
 			for _, dir := range s.Dirs {
 				stored.Bytes += dirSize(dir)

@@ -113,7 +113,6 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	cfg := m.Config
-	dataPath := func(dir string) string { return filepath.Join(cfg.Data, dir) }
 	m.Service = &doctor.Doctor{
 		Config:          cfg,
 		Version:         m.Version,
@@ -124,19 +123,8 @@ func (m *Module) open(h *module.Host) error {
 		AddSensorVitals: m.addSensorVitals,
 		Clock:           m.Clock,
 		Expires:         func() time.Time { return m.Cred.Certificate().NotAfter() },
-		// These are the directories of each kind of data, with its retention in days. "waiting" is data that is still
-		// queued on disk.
-		DataLocations: []doctor.DataLocation{
-			{
-				Kind: "store",
-				Days: min(cfg.Store.EventDays, cfg.Store.LogDays),
-				Dirs: []string{dataPath(format.StoreDir)},
-			},
-			{Kind: "archive", Days: cfg.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
-			{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), cfg.Files.Store}},
-			{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},
-			{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
-		},
+		ConfigInForce:   m.ConfigInForce,
+		DataLocations:   m.listDataLocations,
 	}
 	// ReadZones lists the configured network zones, and OpenZones builds a lookup table of the same zones.
 	zones, err := enrich.ReadZones(cfg)
@@ -195,6 +183,24 @@ func (m *Module) open(h *module.Host) error {
 		Why:    "it proposes",
 	})
 	return nil
+}
+
+// listDataLocations returns the directories of each kind of data, with its retention in days. "waiting" is data that is
+// still queued on disk.
+func (m *Module) listDataLocations() []doctor.DataLocation {
+	cfg := m.ConfigInForce()
+	dataPath := func(dir string) string { return filepath.Join(cfg.Data, dir) }
+	return []doctor.DataLocation{
+		{
+			Kind: "store",
+			Days: min(cfg.Store.EventDays, cfg.Store.LogDays),
+			Dirs: []string{dataPath(format.StoreDir)},
+		},
+		{Kind: "archive", Days: cfg.History.Days, Dirs: []string{dataPath(format.ArchiveDir)}},
+		{Kind: "evidence", Dirs: []string{m.sensor.Evidence.Dir(), cfg.Files.Store}},
+		{Kind: "ledger", Dirs: []string{dataPath(format.StateDir), dataPath(format.RaftDir)}},
+		{Kind: "waiting", Dirs: []string{dataPath(format.EventsDir), dataPath(format.SpoolDir)}},
+	}
 }
 
 func (m *Module) routes(r *api.Router) {
