@@ -1,11 +1,14 @@
 package integration
 
 import (
+	"encoding/base64"
 	"errors"
+	"math/rand/v2"
 	"slices"
 	"testing"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/node/api"
 	"fengsui/node/site/sitehealth"
 )
@@ -24,17 +27,22 @@ func TestAStalledBacklogNeedsActionUntilItIsDelivered(t *testing.T) {
 		city := s.add("440100", "n1", "")
 		county := city.child("440106")
 		city.shows("440106", "online", api.TopologySite.IsReachable)
-		city.healthFullDisk() // it keeps the link, and accepts no records
-		county.detect(7)
+		county.wantOutput("uplink limit", "0.064")
+		// These alerts do not compress, and need about nine minutes at that rate.
+		random := rand.NewChaCha8([32]byte{})
+		noise := make([]byte, 720)
+		for range 6000 {
+			sure(random.Read(noise))
+			title := base64.StdEncoding.EncodeToString(noise)
+			county.raiseAlert(&alert.Alert{Time: time.Now(), Detector: "signature", Severity: 4, Msg: title})
+		}
 		s.pass(4 * time.Minute)
 		county.healthSays(sitehealth.Delivery, "ok", "")
 		city.awaitOutput("topology actions", "440106", "the backlog is stalled")
 		city.wantOutput("topology actions", "440106 --lang zh", "上报积压", "条记录尚未送达上级")
 
-		city.off()
-		city.on()
-		s.settled()
-		s.pass(6 * time.Minute)
+		county.wantOutput("uplink limit", "off")
+		s.pass(6 * time.Minute) // long enough for any record that is left to count as stalled
 		problems := sure(city.node.tree.View()).Find("440106").Health.Problems
 		if slices.ContainsFunc(problems, func(p api.SiteProblem) bool { return p.ID == sitehealth.Delivery }) {
 			s.t.Errorf("got %+v after the delivery, want no backlog", problems)
