@@ -171,8 +171,10 @@ func (c Channel) redacted() Channel {
 		c.Address = u.Scheme + "://" + u.Host + "/" + redactionMark
 	}
 	// A template may spell out its password instead of using the placeholder.
-	if body := strings.ReplaceAll(c.Body, "{secret}", "***"); privacy.HideSecrets(body) != body {
-		c.Body = redactionMark
+	for field := range strings.SplitSeq(strings.ReplaceAll(c.Body, "{secret}", "***"), "&") {
+		if privacy.HideSecrets(field) != field {
+			c.Body = redactionMark
+		}
 	}
 	return c
 }
