@@ -100,10 +100,7 @@ func TestAnOrderForASubtreeIsLiftedForOneCounty(t *testing.T) {
 		city.s.pass(time.Minute)
 		county.awaitBlocks()
 		other.awaitBlocks(controller)
-		mirror := city.wantOutput("policy show", "blocklist triage-440100-orders", controller+" at 440111").stdout
-		if strings.Count(mirror, controller) != 1 {
-			city.s.t.Errorf("earlier releases get %q, want only the line for 440111", mirror)
-		}
+		city.wantOutput("policy show", "blocklist triage-440111-orders", controller)
 
 		city.wantOutput("response block", controller+" --site all --reason again")
 		county.awaitBlocks(controller)

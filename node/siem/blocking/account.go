@@ -198,9 +198,24 @@ func (a *Account) isBehindOneWayLink(code identity.Site) bool {
 	return a.sites[code] != nil && a.sites[code].Limits.OneWay
 }
 
+// findMirror returns the policy that holds an order's line for a site.
+func (a *Account) findMirror(o *orders.Order, site identity.Site) orders.Document {
+	if len(o.Excluded) == 0 {
+		return o.Document()
+	}
+	tree := a.service.cfg.Tree
+	path := slices.DeleteFunc(slices.Clone(a.listGivenSites(o)), func(above identity.Site) bool { return !tree.Contains(above, site) })
+	for _, part := range o.Split(tree, path) {
+		if part.AppliesAt(tree, site) {
+			return part.Document()
+		}
+	}
+	return o.Document()
+}
+
 // readMirror takes the state of an effect from the policy that mirrors its order, and reports whether that has one.
 func (a *Account) readMirror(e *blockstate.Effect, o *orders.Order) bool {
-	key := mirrorKey{o.Owner, o.Document()}
+	key := mirrorKey{o.Owner, a.findMirror(o, e.Site)}
 	status, isCached := a.mirrors[key]
 	if !isCached {
 		status = a.service.cfg.PolicyStatus(key.owner, key.Document)

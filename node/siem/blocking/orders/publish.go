@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
 	"fengsui/node/site/policy"
@@ -131,7 +132,10 @@ func (p *Publisher) publish(ctx context.Context) error {
 		return err
 	}
 	var errs []error
-	for d, lines := range linesByDocument {
+	// The lower tiers come first, so that the parts of a split order are issued before its one line is removed.
+	byTier := func(a, b Document) int { return compareTiers(b.Site, a.Site) }
+	for _, d := range slices.SortedFunc(maps.Keys(linesByDocument), byTier) {
+		lines := linesByDocument[d]
 		slices.Sort(lines)
 		body := documentHeader + strings.Join(slices.Compact(lines), "")
 		if body == p.issued[d] || p.onlySupplements && !d.IsSupplement {
@@ -161,44 +165,58 @@ func (p *Publisher) collectLines() (map[Document][]string, error) {
 		if !o.IsActive(now) || !isSameTier(o.Owner, cfg.Site) || !cfg.Tree.Contains(cfg.Site, o.Site) {
 			continue
 		}
-		lines, err := p.formatLines(o)
+		parts, err := p.listParts(o)
 		if err != nil {
 			return nil, err
 		}
-		if len(lines) == 0 {
-			continue
-		}
-		d := o.Document()
-		linesByDocument[d] = append(linesByDocument[d], lines...)
-		isExtended := slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == Extend })
-		if isExtended && !d.IsSupplement {
-			d.IsSupplement = true
-			linesByDocument[d] = append(linesByDocument[d], lines...)
+		for _, part := range parts {
+			addLine(linesByDocument, part)
 		}
 	}
 	return linesByDocument, err
 }
 
-// formatLines returns an order's lines in its policy. A block list cannot exclude a site, so an order that does has a
-// line for each of its other sites.
-func (p *Publisher) formatLines(o *Order) (lines []string, err error) {
+func addLine(linesByDocument map[Document][]string, o *Order) {
+	line := formatLine(o)
+	if line == "" {
+		return
+	}
+	d := o.Document()
+	linesByDocument[d] = append(linesByDocument[d], line+"\n")
+	isExtended := slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == Extend })
+	if isExtended && !d.IsSupplement {
+		d.IsSupplement = true
+		linesByDocument[d] = append(linesByDocument[d], line+"\n")
+	}
+}
+
+func (p *Publisher) listParts(o *Order) ([]*Order, error) {
 	if len(o.Excluded) == 0 {
-		if line := formatLine(o); line != "" {
-			lines = append(lines, line+"\n")
-		}
-		return lines, nil
+		return []*Order{o}, nil
 	}
 	sites, err := p.ListSites()
-	for _, site := range sites {
-		if o.AppliesAt(p.Store.cfg.Tree, site) {
-			atSite := *o
-			atSite.Site, atSite.Subtree = site, false
-			atSite.Confirmed = o.Confirmed && site == o.Site
-			lines = append(lines, formatLine(&atSite)+"\n")
-		}
-	}
-	return lines, err
+	return o.Split(p.Store.cfg.Tree, sites), err
 }
+
+// Split divides an order into the widest scopes without an exclusion, which a block list cannot express. sites are those
+// that exist. Each part belongs to another policy, so no policy has more than one line for an order.
+func (o *Order) Split(tree *topology.Lineage, sites []identity.Site) (parts []*Order) {
+	for _, site := range slices.SortedFunc(slices.Values(sites), compareTiers) {
+		isCovered := slices.ContainsFunc(parts, func(part *Order) bool { return part.AppliesAt(tree, site) })
+		if isCovered || !o.AppliesAt(tree, site) {
+			continue
+		}
+		part := *o
+		part.Site, part.Excluded = site, nil
+		part.Subtree = o.Subtree && !slices.ContainsFunc(o.Excluded, func(s Scope) bool { return tree.Contains(site, s.Site) })
+		part.Confirmed = o.Confirmed && site == o.Site
+		parts = append(parts, &part)
+	}
+	return parts
+}
+
+// compareTiers sorts the highest tier first.
+func compareTiers(a, b identity.Site) int { return len(a.Prefix()) - len(b.Prefix()) }
 
 // formatLine returns an order's line in its policy, or "" if the order has only a host's name or is for one device.
 func formatLine(o *Order) string {

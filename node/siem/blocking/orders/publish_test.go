@@ -7,6 +7,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/site/policy"
 )
 
@@ -48,4 +49,27 @@ func TestAFollowerMirrorsTheOrdersThatAnOldLeaderLacks(t *testing.T) {
 	wantSupplement(withoutAlert, extended)
 	must(store.Commit(t.Context(), Change{Verb: Lift}, withoutAlert))
 	wantSupplement(extended)
+}
+
+func TestAnOrderWithAnExclusionHasOneLineInEachPolicy(t *testing.T) {
+	publisher := Publisher{Store: newStore(nil, nil), ListSites: func() ([]identity.Site, error) {
+		return []identity.Site{province, city, county, "440111", "440300", "440304", "440305"}, nil
+	}}
+	order := newBlock("203.0.113.9")
+	order.Site, order.Subtree = province, true
+	order.Excluded = []Scope{{Site: county}}
+	got := map[string]string{}
+	for _, part := range must(publisher.listParts(order)) {
+		entry, _, _ := strings.Cut(formatLine(part), " #")
+		got[part.Document().Name()] += entry
+	}
+	want := map[string]string{
+		"triage-440000-orders": "203.0.113.9 at 440000",
+		"triage-440100-orders": "203.0.113.9 at 440100",
+		"triage-440111-orders": "203.0.113.9",
+		"triage-440300-orders": "203.0.113.9",
+	}
+	if !maps.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
+	}
 }
