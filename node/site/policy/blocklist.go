@@ -236,7 +236,7 @@ func parsePrefix(text string, protected []netip.Addr) (netip.Prefix, string) {
 	switch a := p.Addr(); {
 	case p.Bits() < minBits:
 		return p, fmt.Sprintf("%s is wider than /%d: it would cut off whole networks", p, minBits)
-	case a.IsLoopback(), a.IsUnspecified(), a.IsMulticast(), a.IsLinkLocalUnicast():
+	case !a.IsGlobalUnicast():
 		return p, fmt.Sprintf("%s is not an address a peer can have", p)
 	}
 	for _, a := range protected {

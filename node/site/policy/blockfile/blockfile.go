@@ -214,7 +214,7 @@ func findGluedListNumbers(text []byte) map[int]bool {
 // handleLineWithoutAddress skips a line without an address, such as a title. It refuses the line instead if it suggests
 // that the following addresses are not to be blocked, or if it may be a mistyped entry.
 func (l *listBuilder) handleLineWithoutAddress(place, s string) {
-	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2
+	resemblesAddress := addressLike.MatchString(s) && strings.Count(s, ".") > 2 || wrongDots.MatchString(s)
 	isASCII := len(s) == len([]rune(s))
 	followsEntries := len(l.seen) > 0 || l.hasPlainEntry
 	// Among entries, an ASCII line with digits may be a mistyped entry even if it does not resemble an address.

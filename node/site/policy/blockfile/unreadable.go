@@ -8,7 +8,10 @@ import (
 )
 
 // bareEntry matches an entry, mistyped or not, that has no words beside it.
-var bareEntry = lazyregexp.New(`^[\w:./*~-]+$`)
+var bareEntry = lazyregexp.New(`^[\w:][\w:./*~-]*$`)
+
+// wrongDots matches an IPv4 address that was typed with commas or spaces for its dots.
+var wrongDots = lazyregexp.New(`^\d{1,3}(?:[., ]+\d{1,3}){3}$`)
 
 // ambiguousError marks a line that casts doubt on the other lines too, such as a label that they may stand under.
 type ambiguousError struct{ error }
@@ -32,15 +35,29 @@ func mayBePair(line string) bool {
 	return len(addressLike.FindAllString(line, 3)) == 2 && !strings.Contains(line, "、")
 }
 
+// splitEnumeration returns the words of a normalized line, without its list number and a label such as 攻击IP.
+func splitEnumeration(line string) []string {
+	line = line[len(listMarker.FindString(line)):]
+	label, rest, hasColon := strings.Cut(line, ":")
+	mayStartAddress := strings.Trim(label, "0123456789abcdefABCDEF.") == ""
+	if hasColon && !mayStartAddress && labelPattern.MatchString(label) && !addressLike.MatchString(label) {
+		line = rest
+	}
+	return strings.FieldsFunc(line, func(r rune) bool { return strings.ContainsRune("、,;。 ", r) })
+}
+
 // dropUnreadableEntries refuses the mistyped entries of an enumeration, and returns the others. Any other text is returned
 // as it is, because its words may belong to several entries.
 func (l *listBuilder) dropUnreadableEntries(place, text string) string {
+	if strings.Contains(text, " ;") { // This may begin a comment.
+		return text
+	}
 	var kept []string
 	var errs []error
 	for line := range strings.Lines(text) {
-		for entry := range strings.FieldsFuncSeq(normalizeLine(line), func(r rune) bool { return strings.ContainsRune("、,;。", r) }) {
-			entry = strings.TrimLeft(entry, " ")
-			if !bareEntry.MatchString(entry) || !addressLike.MatchString(entry) {
+		for _, entry := range splitEnumeration(normalizeLine(line)) {
+			mayBeMask := strings.HasPrefix(entry, "255.") || strings.HasPrefix(entry, "0.")
+			if mayBeMask || !bareEntry.MatchString(entry) || !addressLike.MatchString(entry) {
 				return text
 			}
 			if _, err := parseLine(entry); err != nil {
@@ -50,7 +67,7 @@ func (l *listBuilder) dropUnreadableEntries(place, text string) string {
 			}
 		}
 	}
-	if len(kept) == 0 {
+	if len(kept) == 0 || len(errs) == 0 {
 		return text
 	}
 	for _, err := range errs {
