@@ -118,13 +118,14 @@ const columns = computed(() => [
 }
 header {
   display: flex;
+  flex-wrap: wrap;
   align-items: center;
   gap: 12px;
   padding: 12px 20px;
   border-bottom: 1px solid var(--line);
 }
 header p {
-  flex: 1;
+  flex: 1 1 10em;
 }
 .reach {
   display: flex;

@@ -14,7 +14,9 @@ import StatusLine from './StatusLine.vue'
 import TopAttackers from './TopAttackers.vue'
 import TopVulnerabilities from './TopVulnerabilities.vue'
 import { useActionItems } from './action-items'
+import { useScopedLoad } from './scoped-load'
 import type { Situation } from './situation'
+import { client, unwrap } from '../../api/client'
 import { useParam } from '../../url-state'
 import SideSection from '../../parts/SideSection.vue'
 import TableToggle from '../../parts/TableToggle.vue'
@@ -34,10 +36,15 @@ const { t } = useI18n()
 const showsTable = useParam('table')
 // `items` are the tasks that need a person. `faults` are those of them that concern the platform itself.
 const { items, faults, isLoaded } = useActionItems()
+const { data: stillIsolated } = useScopedLoad(30_000, async (scope, o) => {
+  if (!hasRight('alerts') || setup.value?.complete) return undefined
+  const query = { scope, still_isolated: true, limit: 1 }
+  return unwrap(client.GET('/api/v1/compromised/hosts', { ...o, params: { query } }))
+})
 /** This site's unfinished setup checklist, which replaces the host list while there are no hosts to list. */
 const openSetup = computed(() => {
   const counts = situation.summary?.counts
-  const hasNoHosts = counts && !counts.compromised && !counts.highly_suspect
+  const hasNoHosts = counts && !counts.compromised && !counts.highly_suspect && !stillIsolated.value?.total
   return situation.own && hasNoHosts && !setup.value?.complete ? setup.value : undefined
 })
 </script>
