@@ -95,15 +95,30 @@ func (e *countyEvents) restore() {
 	key := n.backupNow("").key
 	e.until("the alerts of "+n.cfg.Site+" in its ledger", func() error { return n.holds(n.cfg.Site) })
 	e.pass(time.Second) // backups are named by the second
-	backup := n.backupNow(key)
-	e.observe(n, "after the backup", "once")
-	e.pass(time.Second)
+	// The restored county is to have all of its records, but a decision from above may make it share another.
+	var backup backupCopy
+	e.until("a backup with all records", func() error {
+		before := n.countIntelRecords()
+		backup = n.backupNow(key)
+		e.observe(n, "after the backup", time.Now().String())
+		e.pass(time.Second)
+		return sameText(n.countIntelRecords(), fmt.Sprint(before), nil)
+	})
 	arrived := e.city.node != nil && e.city.signedHas(n.cfg.Site, e.observed[n]) == nil
 	n.backupRestore(backup)
 	e.rollBack.forgetBlocks(n)
 	if e.Restores++; !arrived {
 		e.observe(n, "after the backup", "again")
 	}
+}
+
+func (n *simNode) countIntelRecords() (count uint64) {
+	for _, stream := range sure(n.node.records.Reader.Balance(false)).Streams {
+		if stream.Class == "intel" {
+			count += stream.Produced
+		}
+	}
+	return count
 }
 
 // join may fail on a link that is cut. The county then goes on alone, and tries the same token later.

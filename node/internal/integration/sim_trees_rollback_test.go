@@ -124,7 +124,8 @@ func (r *rollBack) reinviteIfRefused(county *simNode) {
 	var listed api.Site
 	r.until("the county's link, or its refusal", func() error {
 		listed = keepIf(sure(city.node.tree.Sites(r.t.Context())), func(s api.Site) bool { return s.Site == county.cfg.Site })[0]
-		isLinked := listed.Link == "online" && !listed.Since.Before(city.node.Started)
+		uplink := county.node.tree.Up.State()
+		isLinked := uplink.Connected && uplink.Site == city.site() && !uplink.Since.Before(city.node.Started)
 		return sameText(isLinked || listed.KeyRefused, "true", nil)
 	})
 	if !listed.KeyRefused {
