@@ -99,7 +99,7 @@ const kinds = computed(() => {
       <select v-model="filter.state" name="state" :aria-label="t('alerts.column.state')">
         <option value="">{{ t('compromised.filter.not_closed') }}</option>
         <option v-for="state in states" :key="state" :value="state">{{ formatHostState(state) }}</option>
-        <option value="still_isolated">{{ t('orders.release.filter') }}</option>
+        <option value="still_isolated">{{ t('orders.release.still_isolated') }}</option>
       </select>
       <select v-if="kinds.length" v-model="filter.kind" name="kind" :aria-label="t('compromised.column.threat')">
         <option value="">{{ t('compromised.filter.all_threats') }}</option>

@@ -142,7 +142,6 @@ export default {
       failed: ['隔离尚未解除。{why}', 'The isolation is not lifted. {why}'],
       still_isolated: ['仍在隔离', 'Still isolated'],
       hosts: ['{n} 台已处置的主机仍在隔离', 'Closed, but still isolated: {n}'],
-      filter: ['已处置，仍在隔离', 'Closed, but still isolated'],
       incident_closed: [
         '事件已结案，但隔离尚未解除。',
         'The incident is closed, but an isolation has not been lifted.',
