@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
 	"fengsui/node/soc/stats"
@@ -61,6 +62,9 @@ func TestAYearIsCountedAfterItsAlertsHaveExpired(t *testing.T) {
 		totals.Expired = len(totals.Alerts)
 		v := must(s.Begin(t.Context(), staff("chen"), "1999"))
 		checkSection(t, v, "overview", "告警 365 组，其中危急 0 组、高危 365 组。同一天内的同类告警合为一组，合并前共 730 条。")
+		if got := v.Stats.Units; len(got) != 1 {
+			t.Errorf("got the units %+v, want no row for the rest", got)
+		}
 		if got := v.Stats; got.RetainedSince != "" || got.Units[0].Counts[stats.High] != 730 || got.Attacks.Timeline[0].Total() != 62 {
 			t.Errorf("got %+v, want nothing expired, 730 high alerts of the unit, and 62 in January", got)
 		}
@@ -82,6 +86,16 @@ func TestAReportGivesNoVerdictOnTimeThatNobodyWatched(t *testing.T) {
 			t.Errorf("the check names the gaps %+v, want one", got)
 		}
 		s.says(v, "1999-12-01 至 1999-12-31 没有监测数据", "对风险状况不作结论", "[合计 无数据 无数据")
+	})
+}
+
+func TestAnAlertAboutAnOutageMakesNoDayMonitored(t *testing.T) {
+	inTree(t, func(t *testing.T, s, _ *site) {
+		outage := dailytest.NewAttack(city, findDayOfDecember(5), 2, "")
+		outage.Detector = alert.Collection
+		useEmptyTotals(s).Raise(outage, "")
+		s.says(must(s.Begin(t.Context(), staff("chen"), "1999-12")),
+			"。1999-12-01 至 1999-12-31 没有监测数据", "对风险状况不作结论", "产生的告警 1 条")
 	})
 }
 

@@ -336,7 +336,7 @@ func suggestOverview(summary *stats.Summary) string {
 // suggestAlerts leads with the alert groups, as the console does, and says how they relate to the single alerts.
 func suggestAlerts(summary *stats.Summary) string {
 	if summary.Coverage.HasNoData() {
-		return "本期没有监测数据，无法统计告警，也无法判断有无新的失陷主机。"
+		return "本期没有监测数据，无法判断有无攻击和新的失陷主机。" + textIf(summary.Total[stats.Alerts], "另有平台自身运行或补录日志产生的告警 {告警} 条。")
 	}
 	change := textIf(summary.PreviousAlerts, "，比上期{比上期}")
 	if summary.Coverage != nil && summary.Coverage.Incomparable {

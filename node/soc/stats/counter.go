@@ -530,7 +530,12 @@ func (t *tally) sortRows() {
 	slices.SortFunc(t.Regions, descendingBy(Alerts))
 	slices.SortFunc(t.Units, descendingBy(Unfixed, Findings, Incidents, Late, Tickets, Alerts))
 	t.Units = t.Units[:min(len(t.Units), unitsMax)]
-	if rest := t.remainder(t.Units); len(rest) > 0 {
+	rest := t.remainder(t.Units)
+	// Alert groups carry no unit, so their total is not the rest of any.
+	for _, measure := range []string{Groups, CriticalGroups, HighGroups, Hits, Unassigned, Taken, TakeSeconds} {
+		delete(rest, measure)
+	}
+	if len(rest) > 0 {
 		t.Units = append(t.Units, Row{Counts: rest})
 	}
 }

@@ -85,8 +85,8 @@ func (t *tally) findCoverage() error {
 			return err
 		}
 		for i, reason := range reasons {
-			_, hasAlerts := t.days[daily.SiteDay{Site: site, Day: first + daily.Day(i)}]
-			if hasAlerts || reason == "" || reason == GapCounting {
+			facts := t.days[daily.SiteDay{Site: site, Day: first + daily.Day(i)}]
+			if facts.hasDetections || reason == GapGroups || reason == "" || reason == GapCounting {
 				hasData[i] = true
 				sitesWithData[site] = true
 			}
@@ -96,7 +96,7 @@ func (t *tally) findCoverage() error {
 			sitesByGap[key] = append(sitesByGap[key], t.siteName(site))
 		})
 	}
-	t.Coverage = &Coverage{NoData: len(sitesWithData) == 0 && t.Total[Alerts] == 0, Gaps: listGaps(sitesByGap, len(sites))}
+	t.Coverage = &Coverage{NoData: len(sitesWithData) == 0, Gaps: listGaps(sitesByGap, len(sites))}
 	eachRun(hasData, first, func(_ bool, first, last daily.Day) {
 		t.Coverage.Days = append(t.Coverage.Days, Dates{From: first.String(), To: last.String()})
 	})
@@ -139,14 +139,14 @@ func (t *tally) listReasons(site identity.Site, first, end daily.Day, losses []d
 	firstCounted := t.view.FindFirstCountedDay()
 	reasons := make([]string, end-first)
 	for day := first; day < end; day++ {
-		facts, hasAlerts := t.days[daily.SiteDay{Site: site, Day: day}]
+		facts := t.days[daily.SiteDay{Site: site, Day: day}]
 		switch {
 		case day < firstCounted:
 			reasons[day-first] = GapCounting
+		case !facts.hasDetections && !wasMonitoring[day-first]:
+			reasons[day-first] = GapUnmonitored
 		case facts.lacksGroups:
 			reasons[day-first] = GapGroups
-		case !hasAlerts && !wasMonitoring[day-first]:
-			reasons[day-first] = GapUnmonitored
 		}
 	}
 	for _, loss := range losses {

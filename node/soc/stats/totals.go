@@ -30,8 +30,9 @@ type dailySums struct {
 }
 
 type dayFacts struct {
-	attacks     int64
-	lacksGroups bool
+	attacks       int64
+	lacksGroups   bool
+	hasDetections bool
 }
 
 // openTotals returns nil if the counter has no daily totals. The view covers the previous period too.
@@ -88,7 +89,7 @@ func (t *tally) addDailyTotals(ctx context.Context) error {
 			site = key.Site
 			rows = []Counts{t.Total, t.regionCounts(site)}
 		}
-		t.days[key] = dayFacts{}
+		t.days[key] = dayFacts{hasDetections: totals.HasDetections}
 		if start := key.Day.Start(); !start.Before(t.counted.from) && start.Before(t.counted.to) {
 			t.addAlertsOfDay(key, totals, rows)
 		}
@@ -146,7 +147,8 @@ func (t *tally) addAlertsOfUnit(c daily.AlertCount) {
 }
 
 func (t *tally) addGroupsOfDay(key daily.SiteDay, totals *daily.Totals, rows []Counts) {
-	facts := dayFacts{lacksGroups: totals.HasInexactGroups}
+	facts := t.days[key]
+	facts.lacksGroups = totals.HasInexactGroups
 	for _, count := range totals.Kinds {
 		facts.attacks += count
 	}

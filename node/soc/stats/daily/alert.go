@@ -42,6 +42,12 @@ func NewAlert(a *alertview.Alert, retention time.Duration) Alert {
 	return Alert{Stream: Stream{Epoch: a.Epoch, Class: a.Class}, Sequence: a.Seq, At: at, Unit: a.Unit, Group: g}
 }
 
+// isAboutPlatform reports whether a node can raise an alert without any input: about its sources and state, its
+// accounts, or the devices that carry out its orders.
+func isAboutPlatform(g *triage.Group) bool {
+	return g.Detector == alert.Collection || g.Detector == "audit" || g.Detector == "linkage"
+}
+
 // group is the part of an alert group that counts need.
 type group struct {
 	Attack

@@ -19,6 +19,12 @@ const (
 	flagsShift = 3
 )
 
+// The flags of Totals.
+const (
+	inexactGroupsBit = 1
+	detectionsBit    = 2
+)
+
 // encoder writes numbers as varints. It writes each text once, and its index from then on.
 type encoder struct {
 	data  []byte
@@ -50,12 +56,15 @@ func (e *encoder) writeText(text string) {
 }
 
 func (e *encoder) writeTotals(t *Totals) {
-	var inexact int64
+	var flags int64
 	if t.HasInexactGroups {
-		inexact = 1
+		flags |= inexactGroupsBit
+	}
+	if t.HasDetections {
+		flags |= detectionsBit
 	}
 	e.writeNumbers(t.Levels[:]...)
-	e.writeNumbers(t.Hits, t.Unassigned, t.ActedOn, t.WaitSeconds, inexact)
+	e.writeNumbers(t.Hits, t.Unassigned, t.ActedOn, t.WaitSeconds, flags)
 	for _, counts := range [][]AlertCount{t.ByCategory, t.ByHour} {
 		e.writeNumbers(int64(len(counts)))
 		for _, c := range counts {
@@ -193,7 +202,9 @@ func (d *decoder) readTotals() Totals {
 	t.Unassigned = d.readNumber()
 	t.ActedOn = d.readNumber()
 	t.WaitSeconds = d.readNumber()
-	t.HasInexactGroups = d.readNumber() != 0
+	flags := d.readNumber()
+	t.HasInexactGroups = flags&inexactGroupsBit != 0
+	t.HasDetections = flags&detectionsBit != 0
 	t.ByCategory = d.readCounts()
 	t.ByHour = d.readCounts()
 	kinds := d.readLength()

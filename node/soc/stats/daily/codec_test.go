@@ -13,7 +13,7 @@ func newSampleDay() (Totals, []group) {
 		ByCategory: []AlertCount{{AlertKey{Level: 1, Category: "scan", Unit: "教育局"}, 3}},
 		ByHour:     []AlertCount{{AlertKey{Level: 4, Hour: 23, Unit: "教育局"}, 3}},
 		Levels:     [4]int64{1, 2, 3, 4}, Kinds: map[string]int64{"scan": 5},
-		Hits: 6, Unassigned: 7, ActedOn: 8, WaitSeconds: 9, HasInexactGroups: true,
+		Hits: 6, Unassigned: 7, ActedOn: 8, WaitSeconds: 9, HasInexactGroups: true, HasDetections: true,
 		streams: map[Stream]sequenceRange{{Epoch: 2, Class: "alarm"}: {10, 11}},
 	}
 	attack := Attack{

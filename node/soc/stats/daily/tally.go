@@ -95,6 +95,7 @@ func (t *tally) groupAlert(a *Alert) {
 	if !t.admitAlert(a) {
 		return
 	}
+	t.base.HasDetections = t.base.HasDetections || !isAboutPlatform(a.Group)
 	part := newGroup(a.Group, t.Day.Start())
 	if i, found := t.groupIndex[part.digest]; found {
 		t.groups[i].merge(&part)

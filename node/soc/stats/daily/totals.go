@@ -45,6 +45,8 @@ type Totals struct {
 	// HasInexactGroups means that there were too many groups, or that alerts came after the groups had been dropped.
 	// The counts of alerts are exact even then.
 	HasInexactGroups bool
+	// HasDetections means that some alert is not about the platform itself, so the site was monitoring.
+	HasDetections bool
 
 	streams map[Stream]sequenceRange
 }
