@@ -7,12 +7,15 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/federation/task"
 	"fengsui/node"
 	"fengsui/node/api"
+	"fengsui/node/config"
 	"fengsui/node/infra/limits"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/alertcodec/alertrecord"
@@ -32,10 +35,9 @@ type scannedCounty struct {
 	attackers   int64
 }
 
-func newScannedCounty(w *world, scannersPerDay int, reportBytes, groupsInMemory int64) *scannedCounty {
+func newScannedCounty(w *world, scannersPerDay int, setLimits func(*config.Limits)) *scannedCounty {
 	c := &scannedCounty{testNode: w.plan("440106", "n1"), period: sure(stats.ParsePeriod(nameThirtyDays(1), time.Now()))}
-	c.cfg.Limits.Settable[limits.ReportMemory] = reportBytes
-	c.cfg.Limits.Settable[limits.AlertGroups] = groupsInMemory
+	setLimits(&c.cfg.Limits)
 	sure(0, node.Init(w.t.Context(), c.cfg, node.InitOptions{Logger: w.log, Recovery: func(key string) { c.recoveryKey = key }}))
 	c.startNode([]string{sure(os.Executable()), engineWord})
 	w.t.Cleanup(func() { sure(0, c.node.Stop()) })
@@ -108,7 +110,7 @@ func TestABusyCountyCountsItsWholeMonth(t *testing.T) {
 	}
 	t.Parallel()
 	const scannersPerDay = 50
-	c := newScannedCounty(newWorld(t), scannersPerDay, 1<<20, 20_000)
+	c := newScannedCounty(newWorld(t), scannersPerDay, func(l *config.Limits) { l.Settable[limits.ReportMemory] = 1 << 20 })
 	draft := c.draftReport(c.period.Name)
 	c.checkReport("the draft", draft)
 	c.checkList("level=1", 2)
@@ -127,8 +129,23 @@ func TestABusyCountyCountsItsWholeMonth(t *testing.T) {
 	c.checkReport("restored without an event store", c.recountReport(draft.ID))
 }
 
-// measurePeakMemory adds up the highest resident memory of this process and of its children, the store's engines.
-func measurePeakMemory() (bytes int) {
+// watchPeakMemory keeps the highest result of measureMemory until the benchmark ends.
+func watchPeakMemory(b *testing.B) *atomic.Int64 {
+	var peak atomic.Int64
+	var sampler task.Group
+	ctx := b.Context()
+	sampler.Go(func() {
+		for task.Sleep(ctx, 100*time.Millisecond) {
+			peak.Store(max(peak.Load(), measureMemory()))
+		}
+	})
+	b.Cleanup(sampler.Wait)
+	return &peak
+}
+
+// measureMemory adds up the memory of this process and of its children, the store's engines. It leaves out mapped
+// files, which the processes share and which the kernel drops at a limit.
+func measureMemory() (bytes int64) {
 	for _, path := range sure(filepath.Glob("/proc/[0-9]*/status")) {
 		status, _ := os.ReadFile(path) // the process may have ended
 		readField := func(name string) (n int) {
@@ -137,17 +154,18 @@ func measurePeakMemory() (bytes int) {
 			return n
 		}
 		if readField("Pid") == os.Getpid() || readField("PPid") == os.Getpid() {
-			bytes += readField("VmHWM") << 10
+			bytes += int64(readField("RssAnon")) << 10
 		}
 	}
 	return bytes
 }
 
-// BenchmarkBusyCounty drafts a month of 145,002 attackers with the limits of a small machine. Run it with make bench-county-report.
+// BenchmarkBusyCounty drafts a month of 145,002 attackers on a node that is limited to 1 GB. Run it with make bench-county-report.
 func BenchmarkBusyCounty(b *testing.B) {
 	const maxBytes = 1_000_000_000
-	c := newScannedCounty(newWorld(b), 5000, 40<<20, 20_000)
-	b.Logf("the peak of memory before the report is %d MB", measurePeakMemory()/1e6)
+	peakBytes := watchPeakMemory(b)
+	c := newScannedCounty(newWorld(b), 5000, func(l *config.Limits) { l.MemoryBytes = maxBytes })
+	b.Logf("the peak of memory before the report is %d MB", peakBytes.Load()/1e6)
 	draft := c.draftReport(c.period.Name)
 	for b.Loop() {
 		draft = c.recountReport(draft.ID)
@@ -156,7 +174,7 @@ func BenchmarkBusyCounty(b *testing.B) {
 	began := time.Now()
 	c.checkList("level=1", 2)
 	b.Logf("the list of critical groups took %.1f s", time.Since(began).Seconds())
-	peak := measurePeakMemory()
+	peak := peakBytes.Load()
 	b.ReportMetric(float64(peak)/1e6, "peak-MB")
 	if peak == 0 || peak > maxBytes {
 		b.Errorf("the node and its event store took %d bytes, want at most %d", peak, maxBytes)
