@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"time"
 
 	"fengsui/node/siem/blocking/blockstate"
@@ -11,6 +12,7 @@ import (
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/plan"
 	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/restores"
 )
 
 // isManual reports whether a person gave the order straight to its device.
@@ -105,4 +107,30 @@ func (s *Service) restoreOrder(ctx context.Context, standing *orders.Order) erro
 		o.State = Doing
 	}
 	return s.commitOrders(ctx, drafts)
+}
+
+// isOwnLostEntry reports whether the entry that an order found on its device is one that this site made and then forgot
+// by going back in time. An action that needs saved values cannot be undone without them.
+func (w *worker) isOwnLostEntry(o *Order) bool {
+	if !o.Preexisting || o.IsDirect() || len(w.actionSpec(o).Find) > 0 {
+		return false
+	}
+	// An unreadable ledger leaves the entry alone.
+	all, _ := restores.Open(w.cfg.Docs).List()
+	standing, _ := w.cfg.Standing.List()
+	return slices.ContainsFunc(standing, func(s *orders.Order) bool {
+		wasLost := func(r *restores.Record) bool { return s.At.After(r.CompleteThrough) && s.At.Before(r.At) }
+		isSameBlock := s.Target == o.Target && string(s.Action) == o.Action && s.Until.After(o.Requested)
+		return isSameBlock && slices.ContainsFunc(all, wasLost)
+	})
+}
+
+// reclaimLostEntry makes an order responsible for such an entry, so that the entry ends with it.
+func (w *worker) reclaimLostEntry(ctx context.Context, o *Order) (*Order, error) {
+	if !w.isOwnLostEntry(o) {
+		return o, nil
+	}
+	reclaimed := *o
+	reclaimed.Preexisting = false
+	return &reclaimed, w.save(ctx, o, func(o *Order) { o.Preexisting = false })
 }

@@ -263,6 +263,10 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr 
 // maintain checks an active order. It renews the action's lease, and repeats the action if the device has lost it. For
 // an isolation, Session.Verify also checks that the quarantine security group still lets no traffic pass.
 func (w *worker) maintain(ctx context.Context, o *Order) error {
+	o, err := w.reclaimLostEntry(ctx, o)
+	if err != nil {
+		return err
+	}
 	job, _ := w.jobFor(o)
 	inForce, err := w.isInForce(ctx, job)
 	if err != nil {
@@ -307,6 +311,10 @@ func (w *worker) maintain(ctx context.Context, o *Order) error {
 
 // undo reverts an action and ends its order. An order that never came into force ends as Failed.
 func (w *worker) undo(ctx context.Context, o *Order) error {
+	o, err := w.reclaimLostEntry(ctx, o)
+	if err != nil {
+		return err
+	}
 	job, equivalentOrder := w.jobFor(o)
 	// Leave the device alone if the rule is somebody else's, or if an equivalent order still needs our change. The last
 	// of those orders undoes it.

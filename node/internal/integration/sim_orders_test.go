@@ -318,3 +318,31 @@ func TestABlockOnADeviceCountsAgainstTheLimitAndOutlivesARestore(t *testing.T) {
 		})
 	})
 }
+
+func TestADeviceEntryFromTheLostPeriodEndsWithItsOrder(t *testing.T) {
+	for name, save := range waysBack {
+		t.Run(name, func(t *testing.T) {
+			runWithBlockingCounty(t, func(city, county *simNode) {
+				const address = "198.51.100.1"
+				entry := filepath.Join(county.addScriptDevice(), address)
+				awaitEntry := func(want string) {
+					county.s.until("the device's entry", func() error {
+						_, err := os.Stat(entry)
+						return sameText(err == nil, want, nil)
+					})
+				}
+				county.wantOutput("enforce method", "device border --yes")
+				goBack := save(county)
+				county.s.pass(time.Second)
+				city.wantOutput("response block", address+" --site 440106 --reason notice")
+				awaitEntry("true")
+				county.s.pass(10 * time.Second)
+				goBack()
+				county.awaitOutput("response list", address+" --json", `"state":"active"`)
+				county.s.pass(10 * time.Second)
+				city.wantOutput("enforce lift", address)
+				awaitEntry("false")
+			})
+		})
+	}
+}
