@@ -38,6 +38,7 @@ type yearsTest struct {
 	// The timers of the nodes fire at each step. The test's own clock shows the same date, but its deadlines stay real.
 	nodeClock, ownClock *shiftclock.Clock
 	clockOffset         time.Duration
+	steppedDays         map[string]bool
 	workdays            int
 
 	mu         sync.Mutex
@@ -104,6 +105,7 @@ func newYearsTest(t *testing.T, program string) *yearsTest {
 	y.must(err)
 	y.scenario = &scenario{lab: lab, opts: Options{Bare: true}}
 	y.ctx = t.Context()
+	y.steppedDays = map[string]bool{}
 	t.Cleanup(func() {
 		lab.keepDir = t.Failed()
 		if lab.keepDir {
@@ -170,6 +172,7 @@ func (y *yearsTest) stepTo(date time.Time) {
 	y.ownClock.Set(y.clockOffset)
 	y.nodeClock.Set(y.clockOffset)
 	y.nodeClock.FireTimers(step)
+	y.steppedDays[formatToday()] = true
 	y.forEachSite(y.awaitLink)
 }
 

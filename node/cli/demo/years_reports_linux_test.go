@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/auth/approval"
 	"fengsui/node/soc/report"
@@ -87,6 +88,35 @@ func (y *yearsTest) compareReport(s *yearsSite, summary *stats.Summary) error {
 	return nil
 }
 
+// checkCoverage checks that a report claims data for each day with a generated alert and for no day that the clock has
+// skipped, and that it admits a loss only after a restore.
+func (y *yearsTest) checkCoverage(s *yearsSite, summary *stats.Summary) error {
+	if summary.Coverage == nil {
+		return errors.New("got no coverage")
+	}
+	from, to := summary.Period.From.In(chinatime.Zone()), summary.Period.To
+	hasAlerts, wantLoss := map[string]bool{}, false
+	for _, below := range y.sites {
+		for _, a := range below.alerts {
+			if s.contains(below) && !a.at.Before(from) && a.at.Before(to) {
+				hasAlerts[a.at.Format(time.DateOnly)] = a.lostAt != s
+				wantLoss = wantLoss || a.lostAt == s
+			}
+		}
+	}
+	for day := from; day.Before(to); day = day.AddDate(0, 0, 1) {
+		date := day.Format(time.DateOnly)
+		got := slices.ContainsFunc(summary.Coverage.Days, func(d stats.Dates) bool { return d.From <= date && date <= d.To })
+		if got && !y.steppedDays[date] || !got && hasAlerts[date] {
+			return fmt.Errorf("%s has data: got %v, want %v", date, got, !got)
+		}
+	}
+	if summary.Coverage.HasGap(stats.GapLost, stats.GapCounting, stats.GapGroups) != wantLoss {
+		return fmt.Errorf("%s: got the gaps %+v, want a loss among them: %v", summary.Period.Name, summary.Coverage.Gaps, wantLoss)
+	}
+	return nil
+}
+
 // readLedger checks that a site holds each generated alert of a month once. It notes the alerts that the nodes have raised
 // about themselves, as for a silent sender, because reports count those too.
 func (y *yearsTest) readLedger(s *yearsSite, month time.Time) error {
@@ -145,6 +175,7 @@ func (y *yearsTest) issueReport(s *yearsSite, kind, period string) {
 		return fmt.Errorf("got no answer from %v", draft.Stats.Missing)
 	})
 	y.assert("a "+kind+" report equals the generator's counts", s, y.compareReport(s, &draft.Stats))
+	y.assert("a report names its days without data", s, y.checkCoverage(s, &draft.Stats))
 	y.assert("a report is signed", s, y.signReport(s, &draft))
 }
 
