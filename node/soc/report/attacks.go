@@ -128,7 +128,7 @@ func blockTables(summary *stats.Summary) []printdoc.Table {
 	const minute = "01-02 15:04"
 	attacks := summary.Attacks
 	table := printdoc.Table{
-		Caption: "封禁和隔离" + limitNote(attacks.Blocked+attacks.Isolated+attacks.Refused, len(attacks.Blocks)),
+		Caption: "封禁和隔离" + limitNote(max(attacks.BlockRows, attacks.Blocked+attacks.Isolated+attacks.Refused), len(attacks.Blocks)),
 		Columns: []string{"地址", "归属地", "措施", "站点", "下令时间", "期限", "状态（统计时）"},
 	}
 	for _, b := range attacks.Blocks {

@@ -33,6 +33,7 @@ type Attacks struct {
 	Isolated  int64   `json:"isolated" doc:"hosts whose isolation was ordered in the period, and not refused"`
 	Refused   int64   `json:"refused,omitempty" doc:"addresses and hosts whose site does not enforce the order"`
 	Blocks    []Block `json:"blocks,omitempty" doc:"the newest first; at most 100"`
+	BlockRows int64   `json:"block_rows,omitempty" doc:"of the uncut list, which has an address once for each site"`
 	Partial   bool    `json:"partial,omitempty" doc:"some alert groups could not be read, so attackers may be missing"`
 }
 

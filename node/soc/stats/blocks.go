@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -31,6 +32,8 @@ type BlockOrder struct {
 	At, Until time.Time
 	Lifted    bool
 	Refused   bool
+	// Derived means that a device carries out another order. It does so anew after 90 days, an extension or a restore.
+	Derived bool
 }
 
 // Block sums up a period's orders for one address at one site. It has no reason, because that may name other units.
@@ -102,20 +105,23 @@ func (t *tally) findBlockedAttackersOfUnit(ctx context.Context, orders []BlockOr
 	})
 }
 
+type blockKey struct {
+	site    identity.Site
+	address string
+	isolate bool
+}
+
 // addBlocks lists the addresses for which an order was given in the period.
 func (t *tally) addBlocks(out *Attacks, orders []BlockOrder) {
-	type blockKey struct {
-		site    identity.Site
-		address string
-		isolate bool
-	}
 	blocks := map[blockKey]Block{}
 	now := time.Now()
+	isOrdered := map[blockKey]bool{}
 	for _, o := range orders {
 		if o.At.Before(t.Period.From) || !o.At.Before(t.Until) {
 			continue
 		}
 		key := blockKey{o.Site, o.Address, o.Isolate}
+		isOrdered[key] = isOrdered[key] || !o.Derived
 		b, ok := blocks[key]
 		if !ok {
 			b = Block{Address: o.Address, SiteName: t.siteName(o.Site), Isolate: o.Isolate, At: o.At}
@@ -132,21 +138,33 @@ func (t *tally) addBlocks(out *Attacks, orders []BlockOrder) {
 		b.OnDevice = b.OnDevice || o.OnDevice
 		blocks[key] = b
 	}
+	maps.DeleteFunc(blocks, func(key blockKey, _ Block) bool { return !isOrdered[key] })
+	out.BlockRows = int64(len(blocks))
+	countBlocks(out, blocks)
 	newestFirst := slices.SortedFunc(maps.Values(blocks), func(a, b Block) int {
 		return cmp.Or(b.At.Compare(a.At), cmp.Compare(a.Address, b.Address), cmp.Compare(a.SiteName, b.SiteName))
 	})
-	for i, b := range newestFirst {
+	for _, b := range newestFirst[:min(len(newestFirst), blocksMax)] {
+		b.Place = t.Locate(b.Address)
+		out.Blocks = append(out.Blocks, b)
+	}
+}
+
+// countBlocks counts a public address once, however many sites block it. A private address is another host at each site.
+func countBlocks(out *Attacks, blocks map[blockKey]Block) {
+	blocked := map[blockKey]bool{}
+	for key, b := range blocks {
 		switch {
 		case b.State == BlockRefused:
 			out.Refused++
 		case b.Isolate:
 			out.Isolated++
 		default:
-			out.Blocked++
-		}
-		if i < blocksMax {
-			b.Place = t.Locate(b.Address)
-			out.Blocks = append(out.Blocks, b)
+			if address, err := netip.ParseAddr(key.address); err == nil && !address.IsPrivate() {
+				key.site = ""
+			}
+			blocked[key] = true
 		}
 	}
+	out.Blocked = int64(len(blocked))
 }

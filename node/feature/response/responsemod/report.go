@@ -25,6 +25,7 @@ func (m *Module) BlocksOnDevices() ([]stats.BlockOrder, error) {
 			Address:  o.Target,
 			Isolate:  o.Action == plan.Isolate,
 			OnDevice: true,
+			Derived:  !o.IsDirect(),
 			At:       o.Began,
 			Until:    o.Until,
 			Lifted:   o.Lifted != nil || o.State == response.Failed,

@@ -11,7 +11,7 @@ const { t } = useI18n()
 const columns = computed(() =>
   ['address', 'place', 'action', 'site', 'ordered', 'until', 'state'].map((c) => t(`report_attacks.column.${c}`)),
 )
-const total = computed(() => attacks.blocked + attacks.isolated + (attacks.refused ?? 0))
+const total = computed(() => attacks.block_rows ?? attacks.blocked + attacks.isolated + (attacks.refused ?? 0))
 </script>
 
 <template>
