@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"math"
 	"net"
 	"slices"
 	"sync"
@@ -248,7 +250,8 @@ type ackBatcher struct {
 	cfg     ClientConfig
 	mu      sync.Mutex
 	pending map[wire.Class]*delivery
-	records uint64 // records acknowledged since the last proposal to the ledger
+	saving  map[wire.Class]*delivery // being proposed
+	records uint64                   // records acknowledged since the last proposal to the ledger
 	wake    chan struct{}
 }
 
@@ -280,6 +283,20 @@ func (a *ackBatcher) add(stream journal.Stream, delivered journal.Ends, before, 
 	if a.records >= a.cfg.AckRecords || len(d.streams) == 1 {
 		a.signal()
 	}
+}
+
+// readUnsaved returns the progress of a class that is about to be saved. Without any, its position is the highest possible.
+func (a *ackBatcher) readUnsaved(class wire.Class) delivery {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	unsaved := delivery{before: math.MaxUint64, streams: map[journal.Stream]journal.Ends{}}
+	for _, d := range []*delivery{a.saving[class], a.pending[class]} {
+		if d != nil {
+			unsaved.before = d.before
+			maps.Copy(unsaved.streams, d.streams)
+		}
+	}
+	return unsaved
 }
 
 func (a *ackBatcher) signal() { task.Signal(a.wake) }
@@ -326,8 +343,14 @@ func (a *ackBatcher) propose(ctx context.Context) {
 	a.mu.Lock()
 	pending := a.pending
 	a.pending = map[wire.Class]*delivery{}
+	a.saving = pending
 	a.records = 0
 	a.mu.Unlock()
+	defer func() {
+		a.mu.Lock()
+		defer a.mu.Unlock()
+		a.saving = nil
+	}()
 	for class, d := range pending {
 		// The KindAbove command records which entries the site above, the parent, holds.
 		_, err := a.cfg.Ledger.Propose(ctx, ledger.Command{

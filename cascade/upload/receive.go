@@ -109,6 +109,10 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 	if err != nil {
 		return err
 	}
+	if delivered, isUnsaved := s.unsavedDeliveries[stream.Lane]; isUnsaved {
+		info.Above = delivered
+		delete(s.unsavedDeliveries, stream.Lane)
+	}
 	// info.Above lists the ranges that this site has recorded as held by the parent. If the parent's ends do not span
 	// all of them, the parent has lost records. stream.delivered is the session's copy of that list, which grows with
 	// each acknowledged batch.

@@ -79,6 +79,8 @@ type session struct {
 	unsavedStatements []*journal.Signed
 	suspectedForks    []*streamState // own streams in which the parent holds a head that is not ours
 	firstSkipped      skippedRun     // written only by send
+	// unsavedDeliveries replaces the ledger's record of a stream's deliveries, until the stream is first reconciled.
+	unsavedDeliveries map[journal.Stream]journal.Ends
 }
 
 // skippedRun identifies the first archived records that could not be read and were skipped. A run is a range of journal
@@ -116,8 +118,15 @@ func (s *session) send(ctx context.Context) error {
 	if err := s.begin(); err != nil {
 		return err
 	}
+	changed := s.cfg.Ledger.Watch()
 	for {
-		changed := s.cfg.Ledger.Watch()
+		// A change may have brought the signed head for which a stream waits, whatever has ended the last wait.
+		select {
+		case <-changed:
+			changed = s.cfg.Ledger.Watch()
+			s.resumeHeadChecks()
+		default:
+		}
 		progressed, err := s.fillWindow(ctx)
 		if err != nil {
 			return err
@@ -137,6 +146,9 @@ func (s *session) send(ctx context.Context) error {
 // begin finds the starting position and announces all streams. It includes the streams that were already fully
 // delivered, because a parent that was restored from a backup may have lost their last records.
 func (s *session) begin() error {
+	// The last session may have taken deliveries back from a restored parent. Saving that later would leave records
+	// pending behind this session's cursor.
+	unsaved := s.acks.readUnsaved(s.class)
 	state, err := readClass(s.cfg.Ledger, s.class)
 	if err != nil {
 		return err
@@ -146,7 +158,8 @@ func (s *session) begin() error {
 		return err
 	}
 	// Above is the position up to which the records have been delivered to the site above, the parent.
-	s.backlogCursor.next = state.Above
+	s.backlogCursor.next = min(state.Above, unsaved.before)
+	s.unsavedDeliveries = unsaved.streams
 	if err := s.startNewestCursor(); err != nil {
 		return err
 	}
@@ -223,9 +236,6 @@ func (s *session) wait(ctx context.Context, changed <-chan struct{}) error {
 		s.retrySkippedRun(ctx)
 		return s.retryRefused()
 	case <-changed:
-		// A stream waits for a signed head until its origin has signed the last delivered record. The change may have
-		// brought that head.
-		s.resumeHeadChecks()
 		return nil
 	case <-s.wake:
 		return nil
