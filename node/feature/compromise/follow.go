@@ -39,6 +39,8 @@ const (
 	recheckInterval = time.Minute
 	// maxAlertsPerUpdate keeps an update short, because queries and a node that is stopping wait for its end.
 	maxAlertsPerUpdate = 250
+	// maxGroupsPerPass limits the memory of a pass to about 40 MB. The next pass reads on.
+	maxGroupsPerPass = 20_000
 	// maxBatchSize limits the records in one write, which holds the store's lock.
 	maxBatchSize = 2000
 	// maxHeldExecutions limits the remote executions that are held in case their source turns out to be compromised.
@@ -213,7 +215,9 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		minute time.Time
 	}
 	repeats := map[repeatKey]*triage.Group{}
-	missed, err := f.feed.ReadNew(ctx, f.since, func(g *triage.Group) {
+	readCtx, stopReading := context.WithCancel(ctx)
+	defer stopReading()
+	missed, err := f.feed.ReadNew(readCtx, f.since, func(g *triage.Group) {
 		f.alertsRead++
 		readUntil = timeutil.Later(readUntil, g.Received)
 		// A site below that puts proofs into its alerts keeps its own records. For an earlier release or a third-party
@@ -244,7 +248,13 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		}
 		repeats[key] = g
 		groups = append(groups, g)
+		if len(groups) >= maxGroupsPerPass {
+			stopReading()
+		}
 	})
+	if errors.Is(err, context.Canceled) && len(groups) >= maxGroupsPerPass {
+		err = ctx.Err()
+	}
 	if !missed.IsZero() {
 		f.cfg.Logger.Warn("too many alerts were waiting, and the oldest were not examined for compromised hosts",
 			"until", missed)
