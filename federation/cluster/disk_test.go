@@ -287,3 +287,20 @@ func TestReserveIsGivenUpOnAFullDisk(t *testing.T) {
 		}
 	}
 }
+
+func TestReserveFollowsTheMinimum(t *testing.T) {
+	cfg := Config{Dir: t.TempDir(), Logger: slog.New(slog.DiscardHandler)}
+	for _, want := range []int64{2 << 20, 1 << 20, 4 << 20} {
+		cfg.FreeBytesMin = 2 * uint64(want)
+		if _, err := updateReserve(&cfg); err != nil {
+			t.Fatal(err)
+		}
+		info, err := os.Stat(filepath.Join(cfg.Dir, "reserve"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if info.Size() != want {
+			t.Errorf("got a reserve of %d bytes, want %d", info.Size(), want)
+		}
+	}
+}

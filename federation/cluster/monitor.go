@@ -100,6 +100,8 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 		err = r.Release()
 	case !isAllocated && free/3 > cfg.FreeBytesMin: // ample space is more than three times the minimum
 		err = r.Hold()
+	case free/3 > cfg.FreeBytesMin && r.HasOtherSize(): // the minimum has changed, or a restore has used the default
+		err = errors.Join(r.Release(), r.Hold())
 	default:
 		return free, nil
 	}

@@ -34,6 +34,12 @@ func (r Reserve) Held() bool {
 	return err == nil
 }
 
+// HasOtherSize reports whether the file exists, but was allocated for another number of bytes.
+func (r Reserve) HasOtherSize() bool {
+	info, err := os.Stat(r.Path)
+	return err == nil && info.Size() != r.Bytes
+}
+
 // Release releases the reserved space by deleting the file. It is idempotent.
 func (r Reserve) Release() error {
 	if err := os.Remove(r.Path); err != nil && !errors.Is(err, fs.ErrNotExist) {
