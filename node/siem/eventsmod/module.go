@@ -72,6 +72,7 @@ func (m *Module) open(h *module.Host) error {
 	// Load the event counts by which lost events are detected.
 	m.openCounts()
 	m.Health.AddProblems("events", m.checkEvents)
+	m.Limits.WatchFixed(m.listDroppedEvents)
 	// These services stop from last to first. The pump stops first, so that the store gets no new events while it
 	// writes those it has accepted. Stopping the index loses nothing, because the ledger keeps all alerts. Content that
 	// has not been signed yet is signed later.

@@ -11,6 +11,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/infra/background"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/alertindex"
 	"fengsui/node/site/sitehealth"
@@ -265,4 +266,13 @@ func (m *Module) checkEvents(context.Context) []telemetry.Problem {
 		detail = eventstore.ErrEngineStarting.Error()
 	}
 	return []telemetry.Problem{{State: state, Detail: detail}}
+}
+
+// listDroppedEvents keeps a loss in the node's health after the journal has space again.
+func (m *Module) listDroppedEvents() []limits.Fixed {
+	dropped := limits.Fixed{Name: "the journal of events"}
+	for _, count := range m.Journal.Stats().Dropped {
+		dropped.Lost += count
+	}
+	return []limits.Fixed{dropped}
 }

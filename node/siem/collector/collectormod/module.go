@@ -112,6 +112,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	})
 	m.registerInputMetrics()
 	m.Health.Add("inputs", m.checkInputs)
+	m.Limits.WatchFixed(m.listDroppedLogs)
 	return nil
 }
 

@@ -280,3 +280,14 @@ func (m *Module) registerInputMetrics() {
 		})
 	}
 }
+
+// listDroppedLogs reports lost lines to the node's health, also the datagrams that never reached the journal.
+func (m *Module) listDroppedLogs() []limits.Fixed {
+	dropped := limits.Fixed{Name: "the inputs of logs"}
+	for _, in := range m.svc.Status() {
+		for _, sender := range in.Senders {
+			dropped.Lost += sender.Shed
+		}
+	}
+	return []limits.Fixed{dropped}
+}
