@@ -33,6 +33,8 @@ func listSourceEdits() []sourceEdit {
 			`return reading\{.*\}`,
 			"now := time.Now().Round(0); return reading{Time: now, Uptime: time.Duration(now.UnixNano())}",
 		},
+		// Each monthly password is compared with six earlier ones, which would take minutes in all.
+		{"node/auth/user/password.go", `salt, passes, kib, threads, verifierBytes`, "salt, passes, kib/100, threads, verifierBytes"},
 		scaleConstant("cascade/acts/table.go", "quotaBytesMax"),
 		scaleConstant("node/siem/alertindex/rollup.go", "rollupCountersMax"),
 		scaleConstant("node/siem/blocking/admission.go", "maxOwnOrders"),

@@ -33,15 +33,17 @@ func (y *yearsTest) startOnFullDisk(s *yearsSite) {
 	if y.assert("a node starts on a full disk", s, y.launch(s)) {
 		y.awaitHealthDetail(s, "disk")
 		y.checkBlocks(s)
-		scanned = y.sendScans(s)
+		// A sender over TCP waits for space. A datagram cannot wait, so it raises its alert, and its line is lost.
+		y.sendScans(s)
+		y.sendLogs(s, "udp", s.generateScan(y.chooseNewScanner(s)))
+		scanned = s.scannersPerDay + 1
 		y.await("a node detects on a full disk", s, func() error {
 			status, err := s.Client().Status(y.ctx)
-			if err == nil && status.Pipeline.Alerts < uint64(scanned) {
-				return fmt.Errorf("got %d alerts, want %d", status.Pipeline.Alerts, scanned)
+			if err == nil && status.Pipeline.Alerts == 0 {
+				return fmt.Errorf("got %+v, want an alert", status.Pipeline)
 			}
 			return err
 		})
-		y.checkLosses(s)
 	}
 
 	y.must(os.Remove(ballast))
@@ -51,6 +53,8 @@ func (y *yearsTest) startOnFullDisk(s *yearsSite) {
 	}
 	y.awaitLink(s)
 	y.awaitScans(s, scanned)
+	y.awaitHealthDetail(s, "limits")
+	y.checkLosses(s)
 	y.stepTo(today().Add(oneDay))
 	y.work()
 }

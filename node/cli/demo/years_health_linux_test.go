@@ -15,7 +15,8 @@ var lossMetric = regexp.MustCompile(`(?m)^fengsui_((?:\w+_)?(?:shed|lost|dropped
 // healthCheckOfLoss names the health check that must show a loss. Any other loss is a violation in itself.
 var healthCheckOfLoss = map[string]string{
 	"acts_shed_total":   "decisions",
-	"events_shed_total": "events",
+	"events_shed_total": "limits",
+	"log_shed_total":    "limits",
 	"limit_lost_total":  "limits",
 }
 

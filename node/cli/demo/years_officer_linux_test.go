@@ -3,9 +3,11 @@ package demo
 import (
 	"errors"
 	"fmt"
+	"net"
 	"slices"
 	"time"
 
+	"fengsui/node/api"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/compromisemod"
 	"fengsui/node/soc/cases/casesmod"
@@ -49,29 +51,45 @@ type cleanedHost struct {
 	at      time.Time
 }
 
-// sendScans sends a web server's log of the day's scanners, and returns their number.
-func (y *yearsTest) sendScans(s *yearsSite) int {
-	now := today()
+// sendScans sends a web server's log of the day's scanners.
+func (y *yearsTest) sendScans(s *yearsSite) {
 	var lines []byte
 	for i := range s.scannersPerDay {
-		serial := len(s.alerts)
-		address := fmt.Sprintf("58.%d.%d.%d", slices.Index(y.sites, s), serial/250, serial%250+1)
+		address := y.chooseNewScanner(s)
 		if i < returningScanners {
 			address = fmt.Sprintf("59.0.0.%d", i+1)
 		}
-		lines = fmt.Appendf(lines, "<14>1 %s web nginx - - - %s - - [%s] \"GET /a?f=../../etc/passwd HTTP/1.1\" 404 10 \"-\" \"curl\"\n",
-			now.Format(time.RFC3339), address, now.Format("02/Jan/2006:15:04:05 -0700"))
-		s.alerts = append(s.alerts, expectedAlert{at: now, level: scanLevel, group: s.Site + formatToday() + address, attacker: address})
+		lines = append(lines, s.generateScan(address)...)
 	}
-	y.await("the input listens", s, func() error {
+	y.sendLogs(s, "tcp", lines)
+}
+
+func (y *yearsTest) chooseNewScanner(s *yearsSite) string {
+	return fmt.Sprintf("58.%d.%d.%d", slices.Index(y.sites, s), len(s.alerts)/250, len(s.alerts)%250+1)
+}
+
+// generateScan returns a line of the log, and expects its alert.
+func (s *yearsSite) generateScan(address string) []byte {
+	now := today()
+	s.alerts = append(s.alerts, expectedAlert{at: now, level: scanLevel, group: s.Site + formatToday() + address, attacker: address})
+	return fmt.Appendf(nil, "<14>1 %s web nginx - - - %s - - [%s] \"GET /a?f=../../etc/passwd HTTP/1.1\" 404 10 \"-\" \"curl\"\n",
+		now.Format(time.RFC3339), address, now.Format("02/Jan/2006:15:04:05 -0700"))
+}
+
+// sendLogs sends lines to the input that is named after its protocol.
+func (y *yearsTest) sendLogs(s *yearsSite, protocol string, lines []byte) {
+	y.await("an input takes logs", s, func() error {
 		status, err := s.Client().Status(y.ctx)
-		if err == nil && (len(status.Inputs) == 0 || len(status.Inputs[0].Listens) == 0) {
-			return fmt.Errorf("got %+v", status.Inputs)
+		i := slices.IndexFunc(status.Inputs, func(in api.InputStatus) bool { return in.Name == protocol && len(in.Listens) > 0 })
+		if i < 0 {
+			return errors.Join(err, fmt.Errorf("got %+v, want %s listening", status.Inputs, protocol))
 		}
-		return err
+		conn, err := (&net.Dialer{}).DialContext(y.ctx, protocol, status.Inputs[i].Listens[0])
+		if err != nil {
+			return err
+		}
+		return errors.Join(errorOnly(conn.Write(lines)), conn.Close())
 	})
-	y.assert("the input takes logs", s, s.sendSyslog(y.ctx, lines))
-	return s.scannersPerDay
 }
 
 // awaitScans returns today's open groups of scanners.

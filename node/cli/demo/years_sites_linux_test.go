@@ -64,9 +64,10 @@ func (y *yearsTest) startSites() {
 		y.setUpOffice(s)
 	}
 	y.addDevice(y.small)
+	y.mustRun(y.small, "input", "add", "syslog", "name=udp", "protocol=udp", "listen=127.0.0.1:0")
 	for _, s := range []*yearsSite{y.busy, y.small} {
 		y.mustRun(s, "directory", "set", "units", "name=民政局", "networks=10.200.0.0/16")
-		y.mustRun(s, "input", "add", "syslog", "name=web", "protocol=tcp", "listen=127.0.0.1:0")
+		y.mustRun(s, "input", "add", "syslog", "name=tcp", "protocol=tcp", "listen=127.0.0.1:0")
 	}
 	ctx, cancel := context.WithTimeout(y.ctx, *yearsPatience)
 	defer cancel()
