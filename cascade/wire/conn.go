@@ -8,7 +8,6 @@ import (
 	"io"
 	"math"
 	"net"
-	"sync"
 	"time"
 
 	"google.golang.org/protobuf/encoding/protodelim"
@@ -27,7 +26,9 @@ type Conn struct {
 	conn net.Conn
 	r    *bufio.Reader
 
-	mu             sync.Mutex // guards writing
+	// writing holds an element during a write. Waiting for a mutex would stop the clock of testing/synctest, on which
+	// the blocked write depends.
+	writing        chan struct{}
 	buf            []byte
 	maxRetainedBuf int   // largest buf that is reused for the next frame
 	err            error // first write error; sticky, because a partial frame may have been sent
@@ -35,7 +36,7 @@ type Conn struct {
 
 // NewConn frames c. The caller still closes c.
 func NewConn(c net.Conn) *Conn {
-	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10), maxRetainedBuf: math.MaxInt}
+	return &Conn{conn: c, r: bufio.NewReaderSize(c, 32<<10), writing: make(chan struct{}, 1), maxRetainedBuf: math.MaxInt}
 }
 
 // smallBufferBytes is enough for a heartbeat, a report or an acknowledgement.
@@ -44,7 +45,7 @@ const smallBufferBytes = 1 << 10
 // NewSmallConn is like NewConn but retains little memory between frames. It suits mostly idle sessions, of which a
 // parent holds several per child.
 func NewSmallConn(c net.Conn) *Conn {
-	return &Conn{conn: c, r: bufio.NewReaderSize(c, smallBufferBytes), maxRetainedBuf: smallBufferBytes}
+	return &Conn{conn: c, r: bufio.NewReaderSize(c, smallBufferBytes), writing: make(chan struct{}, 1), maxRetainedBuf: smallBufferBytes}
 }
 
 // Read reads the next frame into m and checks it. A clean end of the stream is io.EOF; a frame
@@ -79,8 +80,8 @@ func (c *Conn) ReadWithin(d time.Duration, m Message) error {
 // Write sends m as one frame with one Write call, within WriteTimeout. The first write error is sticky: later calls
 // return it.
 func (c *Conn) Write(m Message) error {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+	c.writing <- struct{}{}
+	defer func() { <-c.writing }()
 	if c.err != nil {
 		return c.err
 	}

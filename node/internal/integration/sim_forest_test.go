@@ -193,7 +193,7 @@ fengsui/node/site.run()
 
 // process plays seeds in one process with one thread: goroutines of a bubble run in turns anyway.
 func (f *forest) process(first, end uint64) ([]byte, error) {
-	cmd := exec.CommandContext(f.t.Context(), os.Args[0], "-test.run", "^TestTrees$", "-test.timeout", "1h")
+	cmd := exec.CommandContext(f.t.Context(), os.Args[0], "-test.run", "^TestTrees$", "-test.timeout", "20m")
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400", "TMPDIR="+f.disk, "FENGSUI_TREES="+f.file,
 		"FENGSUI_SEED="+strconv.FormatUint(first, 10), "FENGSUI_SEEDS="+strconv.FormatUint(end-first, 10))
 	return cmd.CombinedOutput()
