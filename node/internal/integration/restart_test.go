@@ -137,8 +137,9 @@ func TestEachServiceFailsInTurnAndTheNodeGoesOn(t *testing.T) {
 	w.same("440106", n, parent)
 	w.until("the event store", n.storeListens)
 	status := sure(n.Status(t.Context()))
+	client := http.Client{Timeout: time.Minute}
 	for _, url := range []string{status.Console, "http://" + n.cfg.Metrics.Listen + "/metrics"} {
-		response, err := http.DefaultClient.Do(sure(http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)))
+		response, err := client.Do(sure(http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)))
 		if err != nil {
 			t.Fatalf("GET %s: got %v, want an answer", url, err)
 		}

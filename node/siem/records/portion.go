@@ -6,8 +6,6 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/bbolt"
-
 	"fengsui/cascade/journal"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -113,14 +111,11 @@ func (p *portionReader) skipTo(index int, position uint64) {
 		return
 	}
 	p.Next[index] = position
-	err := p.reader.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		runs, err := journal.Runs(b, alertClasses[index], 0)
-		for _, run := range runs {
-			if run.First < end && run.End() > first {
-				p.Losses = append(p.Losses, Loss{From: time.Unix(0, run.Opened), To: time.Unix(0, run.Newest)})
-			}
+	runs, err := p.reader.listRuns(alertClasses[index])
+	for _, run := range runs {
+		if run.First < end && run.End() > first {
+			p.Losses = append(p.Losses, Loss{From: time.Unix(0, run.Opened), To: time.Unix(0, run.Newest)})
 		}
-		return err
-	})
+	}
 	p.err = errors.Join(p.err, err)
 }

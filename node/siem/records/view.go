@@ -249,3 +249,11 @@ func (r *Reader) findRetainedEnd(class wire.Class) (position uint64, err error) 
 	})
 	return position, err
 }
+
+func (r *Reader) listRuns(class wire.Class) (runs []*journal.Run, err error) {
+	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
+		runs, err = journal.Runs(b, class, 0)
+		return err
+	})
+	return runs, err
+}

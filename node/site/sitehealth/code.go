@@ -15,15 +15,6 @@ import (
 // Codes travel between sites. A released code keeps its name and the order of its arguments; its sentence may change.
 type Code string
 
-// formats holds the sentence of each code. It is written only while the package is initialised.
-var formats = map[Code]string{}
-
-// define declares a code with its English sentence, whose Chinese is in the catalogue.
-func define(code Code, format string) Code {
-	formats[code] = format
-	return code
-}
-
 // Warning returns a problem that needs a person, although the component still works.
 func (c Code) Warning(args ...any) []telemetry.Problem { return c.newProblem(telemetry.OK, args) }
 

@@ -12,23 +12,23 @@ const (
 )
 
 // These are the problems that those checks find.
-var (
-	AdministratorLocksSoon = define("administrator.soon", "the last administrator's account is locked as unused, or expires, on %s")
-	AdministratorLocked    = define("administrator.locked", "no administrator has been able to log in since %s")
+const (
+	AdministratorLocksSoon Code = "administrator.soon"
+	AdministratorLocked    Code = "administrator.locked"
 
-	CalendarMissing = define("calendar.missing", "there is no holiday calendar for %d, so deadlines in working days are provisional")
+	CalendarMissing Code = "calendar.missing"
 
-	DirectRouteFails        = define("direct_route.fails", "the test of the direct route to %s fails: %v")
-	DirectRouteUnauthorised = define("direct_route.unauthorised", "it is not authorised for the direct route")
-	DirectRouteUntested     = define("direct_route.untested", "its release does not test the direct route")
+	DirectRouteFails        Code = "direct_route.fails"
+	DirectRouteUnauthorised Code = "direct_route.unauthorised"
+	DirectRouteUntested     Code = "direct_route.untested"
 
-	IssuedRulesOld  = define("old_rules.issued", "the newest rule set dates from %s")
-	BuiltinRulesOld = define("old_rules.builtin", "no rule set has been issued, and the built-in rules date from %s")
+	IssuedRulesOld  Code = "old_rules.issued"
+	BuiltinRulesOld Code = "old_rules.builtin"
 
-	LimitRefused = define("limits.refused", "items of %v that were over a limit or invalid, and were not kept: %d")
+	LimitRefused Code = "limits.refused"
 
-	TokenEnds  = define("tokens.ends", "the token %q of account %d ends on %s")
-	TokenEnded = define("tokens.ended", "the token %q of account %d ended on %s")
+	TokenEnds  Code = "tokens.ends"
+	TokenEnded Code = "tokens.ended"
 )
 
 // SiteWarning returns a problem without arguments that one site has found out about another, for [AddProblems].

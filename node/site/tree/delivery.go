@@ -4,14 +4,10 @@ import (
 	"context"
 	"time"
 
-	"go.etcd.io/bbolt"
-
-	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/sitehealth"
-	"fengsui/node/storage/schema"
 )
 
 // checkDelivery reports a stalled backlog and a flood of alerts. Only the leader does, because another node may be
@@ -25,21 +21,17 @@ func (t *Tree) checkDelivery(context.Context) []telemetry.Problem {
 	shouldFlow := t.Up.State().Connected && !t.SendsFiles() && t.selector.Current().Role != topology.Direct
 	progress := map[string]sitehealth.StreamProgress{}
 	var alerts uint64
-	err := t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		const allClasses = 0
-		streams, err := journal.Streams(b, allClasses)
-		for _, s := range streams {
-			if shouldFlow && s.Pending() > 0 {
-				progress[s.Lane.String()] = sitehealth.StreamProgress{Produced: s.Produced(), Pending: s.Pending()}
-			}
-			if s.Origin == t.Site && (s.Class == wire.ClassAlert || s.Class == wire.ClassAlarm) {
-				alerts += s.Produced()
-			}
-		}
-		return err
-	})
+	streams, err := t.listStreams()
 	if err != nil {
 		return nil // an unreadable ledger is reported elsewhere
+	}
+	for _, s := range streams {
+		if shouldFlow && s.Pending() > 0 {
+			progress[s.Lane.String()] = sitehealth.StreamProgress{Produced: s.Produced(), Pending: s.Pending()}
+		}
+		if s.Origin == t.Site && (s.Class == wire.ClassAlert || s.Class == wire.ClassAlarm) {
+			alerts += s.Produced()
+		}
 	}
 	return append(t.health.backlog.Check(now, progress), t.health.flood.Check(now, alerts)...)
 }

@@ -364,3 +364,12 @@ func (t *Tree) childrenReported() (bool, error) {
 	})
 	return reported, err
 }
+
+func (t *Tree) listStreams() (streams []*journal.StreamState, err error) {
+	const allClasses = 0
+	err = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
+		streams, err = journal.Streams(b, allClasses)
+		return err
+	})
+	return streams, err
+}

@@ -108,7 +108,9 @@ func (m *Module) open(h *module.Host) error {
 			return m.Observations.ServeHandBack(ctx, conn, child)
 		})
 	jobs, err := m.svc.Policies.Jobs()
-	callTop := func(ctx context.Context, use func(net.Conn) error) error { return m.tree.CallTop(ctx, link.KindBackup, use) }
+	callTop := func(ctx context.Context, use func(net.Conn) error) error {
+		return m.tree.CallTop(ctx, link.KindBackup, use)
+	}
 	jobs = append(jobs, m.svc.NewDirectJob(&m.Lineage, callTop), background.Job{
 		Name:  "take over from a lost node",
 		Pass:  background.Every(0, func(ctx context.Context) error { return m.svc.TakeOver(ctx, m.reassignWork) }),

@@ -40,7 +40,8 @@ func siteConfigureCommand() command.Command {
   retention KEY=DAYS…            history, events, logs, alerts; never below the default
   backup KEY=VALUE…              every, dir, parent, quota, events, shared_disk, as in the configuration
   channel NAME WAY ADDRESS KEY=VALUE…
-                                 the options of fengsui channel set; secret, proxy-secret, roots and body name files
+
+A channel takes the options of fengsui channel set; secret, proxy-secret, roots and body name files.
 
 The sites must have chosen fengsui uplink allow change, and for the last three --also retention, backups or channels.
 Each first says whether it would accept the settings; --check stops there.
