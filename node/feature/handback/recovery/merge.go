@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
@@ -60,6 +61,9 @@ func (s *Service) reconcile(ctx context.Context, lost *wire.Document, r *receipt
 	case !s.cfg.IsDerived(r.Key) && !strings.HasPrefix(r.Key.Kind, issue.ProgressPrefix):
 		next, result = f.merge()
 	}
+	if result == notMerged && f.hasOutdatedFallback() {
+		return result, s.replaceFallback(ctx, f, newest.GetVersion())
+	}
 	if newest.GetVersion() > lost.GetVersion() && hasSameContent(next, f.since[0]) {
 		return result, nil
 	}
@@ -67,6 +71,33 @@ func (s *Service) reconcile(ctx context.Context, lost *wire.Document, r *receipt
 	draft.Replaces = newest.GetVersion()
 	_, err = s.cfg.Publisher.IssueAbove(ctx, draft, lost.GetVersion())
 	return result, err
+}
+
+// hasOutdatedFallback reports whether the newest version, while it waits or is refused, leaves a version in force that
+// the lost one has replaced or withdrawn.
+func (f fork) hasOutdatedFallback() bool {
+	fallback := issue.TermsOf(f.since[0]).Base
+	isLostEarlier := f.lost.GetCreated() < f.since[0].GetCreated()
+	return fallback != 0 && fallback <= f.base.GetVersion() && isLostEarlier && issue.TermsOf(f.lost).Base == 0
+}
+
+// replaceFallback issues the lost version again, and then the newest one on top of it.
+func (s *Service) replaceFallback(ctx context.Context, f fork, newest uint64) error {
+	draft := issue.ReissueDraft(f.lost, f.lost.GetBody())
+	draft.Replaces = newest
+	fallback, err := s.cfg.Publisher.IssueAbove(ctx, draft, f.lost.GetVersion())
+	if err != nil {
+		return err
+	}
+	// The child that has brought the lost version may hang up now, which must not leave it as the newest.
+	ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), time.Minute)
+	defer cancel()
+	s.cfg.Docs.WaitApplied(ctx)
+	draft = issue.ReissueDraft(f.since[0], f.since[0].GetBody())
+	draft.Replaces = fallback.GetVersion()
+	draft.Terms.Base = fallback.GetVersion()
+	_, err = s.cfg.Publisher.IssueAbove(ctx, draft, fallback.GetVersion())
+	return err
 }
 
 // readFork also returns the header of the newest stored version.

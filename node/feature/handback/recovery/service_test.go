@@ -166,6 +166,29 @@ func TestAVersionKeptBeyondTheHistoryRevivesNothing(t *testing.T) {
 	}
 }
 
+func TestALostVersionBecomesTheFallbackOfALaterOne(t *testing.T) {
+	for _, words := range []string{"b", withdrawn} {
+		signer := newAuthority()
+		before := startHistory(t, signer, "ruleset")
+		shared, lost := before.sign("a"), before.sign(words)
+		after := startHistory(t, signer, "ruleset")
+		must(0, after.cfg.Publisher.TakeBack(t.Context(), shared))
+		must(after.loadLastDowntime())
+		draft := issue.Draft{Kind: after.key.Kind, Name: after.key.Name, Body: []byte("refused\n"), Terms: &wire.Terms{Base: 1}}
+		for range 8 {
+			must(after.cfg.Publisher.Issue(t.Context(), draft))
+		}
+		must(0, after.Collect(t.Context(), child, lost))
+		info := must(after.cfg.Policies.DocumentInfo(after.key))
+		stored := info.Version(issue.TermsOf(info.Newest()).Base)
+		fallback := stored.GetHeader()
+		fallback.Body = must(after.cfg.Policies.Body(stored))
+		if got, _ := after.readNewest(); got != "refused" || !hasSameContent(fallback, lost) {
+			t.Errorf("the policy is %q and falls back to %q, want %q and %q", got, fallback.Body, "refused", words)
+		}
+	}
+}
+
 func TestAChildHandsBackOnlyWhatThisSiteSigned(t *testing.T) {
 	signer := newAuthority()
 	genuine := startHistory(t, signer, "blocklist")
