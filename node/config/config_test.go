@@ -137,7 +137,7 @@ func TestProblemsOfOneKey(t *testing.T) {
 	f(minimal+"log:\n  levle: info\n", `f.yaml:6:3: log.levle: unknown key; did you mean level?`)
 	f(minimal+"sources: []\n",
 		`f.yaml:5:1: sources: unknown key; remove it; keys here are capture, zones, inputs, share, `+
-			`site, name, node, data, listen, advertise, parent, probe, adopt, accept_unsigned, `+
+			`site, name, node, data, listen, advertise, parent, probe, adopt, direct_routes, accept_unsigned, `+
 			`passphrase_file, listen_tcp, link_proxy, link_proxy_credentials_file, `+
 			`folders, zones_file, packs, sigma_values_file, places_file, assets_file, plan, `+
 			`masking_file, files, websites, evidence, governor, history, backup, upgrade, store, `+

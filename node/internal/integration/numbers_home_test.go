@@ -9,6 +9,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/feature/compromise"
+	agents "fengsui/node/feature/hosts"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/posture"
 	"fengsui/node/siem/logcoverage"
@@ -94,6 +95,8 @@ func (c *comparison) compareHosts() {
 	page := ask[compromise.HostList](c, "/compromised/hosts", "limit=3")
 	expect(c, ".total", "all", page.Total, countHosts(hosts, "", compromise.Open, compromise.Contained))
 	c.compareHostCounts(".counts", "all", page.Counts, hosts)
+	stillIsolated := getAnswer[compromise.HostList](c.n, "/compromised/hosts", "still_isolated=true").Hosts
+	expect(c, ".still_isolated", "all", page.StillIsolated, len(stillIsolated))
 
 	asked := time.Now()
 	summary := ask[compromise.HostSummary](c, "/compromised/summary", "")
@@ -324,4 +327,12 @@ func (c *comparison) compareSources() {
 		sending := countIf(known, func(h logcoverage.LogHost) bool { return !h.Silent })
 		expect(c, "."+platform+".sending", "all", got.Sending, sending)
 	}
+}
+
+func (c *comparison) compareAgents() {
+	got := ask[agents.Overview](c, "/fleet", "").Here
+	rows := getAnswer[agents.Page](c.n, "/hosts", "").Rows
+	expect(c, ".here.hosts", "all", got.Hosts, countIf(rows, func(r agents.Row) bool { return r.State != agents.Revoked }))
+	expect(c, ".here.silent", "all", got.Silent, countIf(rows, func(r agents.Row) bool { return r.State == agents.Silent }))
+	expect(c, ".here.agentless", "all", got.Agentless, countIf(rows, func(r agents.Row) bool { return r.State == agents.Agentless }))
 }

@@ -231,6 +231,7 @@ func (r *weeklyReport) compareAttacks() {
 	// The test's sites do not enforce blocks, so every order is refused and no attacker is blocked.
 	r.expectNamed("封禁地址", path+"blocked", got.Blocked, 0)
 	r.expectNamed("隔离主机", path+"isolated", got.Isolated, 0)
+	expect(r.comparison, path+"block_rows", "all", got.BlockRows, len(got.Blocks))
 	r.expectNamed("未生效指令", path+"refused", got.Refused, countIf(r.week.groups, func(g triage.Group) bool {
 		return g.BlockedAddress != ""
 	}))

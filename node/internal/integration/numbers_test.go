@@ -49,6 +49,16 @@ var numbersWithoutList = map[string]string{
 	"/policies [].":             isRow,
 	"/reports [].":              isRow,
 
+	"/fleet .below[].":      isUnshown,
+	"/fleet .here.trend[].": isUnshown,
+	"/fleet .here.isolated": isUnshown,
+	"/fleet .here.in_use":   isUnshown,
+	"/fleet .here.sound":    isUnshown,
+	"/fleet .here.fair":     isUnshown,
+	"/fleet .here.poor":     isUnshown,
+	"/fleet .here.score":    isUnshown,
+	"/fleet .pace_ns":       isNoCount,
+
 	"/situation .kinds[].":     isUnshown,
 	"/situation .sources[].":   isUnshown,
 	"/situation .targets[].":   isUnshown,
@@ -129,6 +139,7 @@ func TestEveryNumberOfTheHomePageWallAndWeeklyReportEqualsItsList(t *testing.T) 
 				c.compareAlerts()
 				c.compareRisks()
 				c.compareSources()
+				c.compareAgents()
 				c.compareWeeklyReport()
 				return errors.Join(c.failures...)
 			})

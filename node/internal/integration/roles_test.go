@@ -120,7 +120,7 @@ func TestBlocksNameTheAttackerAndIncidentsTheVictim(t *testing.T) {
 			t.Errorf("%s: the incident is about %s, by %+v", c.words, v.Address, v.Path)
 		}
 		if forms := fmt.Sprint(v.Forms); !regexp.MustCompile(
-			"事发原因 [^。]*"+c.victim+"[^。]*。攻击来自[^。]*"+c.attacker).MatchString(forms) ||
+			"事发原因 [^。]*"+c.victim+"[^。]*。(入侵途径：|(入侵途径：[^。]*。)?攻击来自[^。]*)"+c.attacker).MatchString(forms) ||
 			!strings.Contains(forms, "地点 site 440106") {
 			t.Errorf("%s: the report says %s", c.words, forms)
 		}
