@@ -77,13 +77,17 @@ func (p *ParentSelector) MoveError() string {
 // Watch blocks until the uplink should move from current to another target, or until ctx ends.
 func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarget) {
 	began := time.Now()
-	for {
-		changed := p.Tree.Changed()
-		// Silence from before this call does not count against the current target.
-		silence := min(time.Since(began), time.Since(p.LastHeartbeat()))
+	// Silence from before this call, or from a pause of this machine, does not count against the current target.
+	listeningSince := began
+	listCandidates := func() []topology.UplinkTarget {
+		silence := min(time.Since(listeningSince), time.Since(p.LastHeartbeat()))
 		unreachable := silence > unreachableAfter
 		stayedLongEnough := time.Since(began) > minBackupStay
-		p.selectFirstAvailable(ctx, candidates(p.targets(), current.Site, unreachable, stayedLongEnough))
+		return candidates(p.targets(), current.Site, unreachable, stayedLongEnough)
+	}
+	for {
+		changed := p.Tree.Changed()
+		p.selectFirstAvailable(ctx, listCandidates)
 		// Switch if the site has changed, or if the uplink enters or leaves the Direct role, in which only urgent data
 		// goes to the top site.
 		chosen := p.Current()
@@ -98,8 +102,12 @@ func (p *ParentSelector) Watch(ctx context.Context, current topology.UplinkTarge
 		if len(p.targets()) > 1 {
 			poll = time.After(pollInterval)
 		}
+		waitBegan := time.Now()
 		select {
 		case <-poll:
+			if time.Since(waitBegan) > unreachableAfter {
+				listeningSince = time.Now()
+			}
 		case <-changed:
 		case <-ctx.Done():
 			return
@@ -124,16 +132,19 @@ func candidates(
 	return list
 }
 
-// selectFirstAvailable chooses the first of the targets that would accept the uplink. If none would, the current target
+// selectFirstAvailable chooses the first candidate that would accept the uplink. If none would, the current target
 // stays chosen. It also updates the result of MoveError.
-func (p *ParentSelector) selectFirstAvailable(ctx context.Context, targets []topology.UplinkTarget) {
+func (p *ParentSelector) selectFirstAvailable(ctx context.Context, listCandidates func() []topology.UplinkTarget) {
 	site, moveError := p.Current().Site, ""
-	for _, target := range targets {
+	for _, target := range listCandidates() {
 		probeCtx, cancel := context.WithTimeout(ctx, probeTimeout)
 		err := p.Probe(probeCtx, target.Site)
 		cancel()
 		if err == nil {
-			site = target.Site
+			// The current target may have answered during the probe.
+			if slices.Contains(listCandidates(), target) {
+				site = target.Site
+			}
 			break
 		}
 		if target.Role == topology.Next {
