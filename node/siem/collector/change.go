@@ -81,6 +81,7 @@ func (c *Collector) startLocked(in *input) {
 	if !state.housekeepingStarted { // started lazily, so that a node without inputs does not wake ten times a second
 		state.housekeepingStarted = true
 		state.tasks.Go(func() { c.runHousekeeping(state.ctx) })
+		state.tasks.Go(func() { c.flushDatagrams(state.ctx) })
 	}
 	ctx, cancel := context.WithCancel(state.ctx)
 	ended := make(chan struct{})

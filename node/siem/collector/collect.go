@@ -161,7 +161,7 @@ func (c *Collector) Run(ctx context.Context) error {
 	tasks.Wait()
 	c.saveLayouts()
 	c.saveOwners()
-	errs := []error{c.flushFragments(time.Now()), c.flushBatches(0)}
+	errs := []error{c.flushFragments(time.Now()), c.flushBatches()}
 	return errors.Join(append(errs, c.cfg.Journal.Commit(drainCtx))...)
 }
 
@@ -184,7 +184,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 		case now := <-flushTicker.C:
 			// Fragments are lines that wait to be joined into one record. Stop waiting after JoinWithin.
 			fragmentsErr := c.flushFragments(now.Add(-logread.JoinWithin))
-			batchesErr := c.flushBatches(maxBatchAge)
+			batchesErr := flushWorkers(c.blockingWorkers, maxBatchAge)
 			if err := errors.Join(fragmentsErr, batchesErr); err != nil && ctx.Err() == nil {
 				c.cfg.Logger.Error("logs could not be written to the journal", "error", err)
 			}
@@ -202,21 +202,31 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 	}
 }
 
-// flushBatches writes every batch that is older than age to the journal. With an age of 0 it also waits for busy
+// flushDatagrams flushes the batches of senders that cannot wait, until ctx ends. It runs beside runHousekeeping, which
+// waits while the journal is full, because detection sees a line only when its batch is flushed.
+func (c *Collector) flushDatagrams(ctx context.Context) {
+	for task.Sleep(ctx, maxBatchAge) {
+		_ = flushWorkers(c.droppingWorkers, maxBatchAge) // these workers count their losses, and return no error
+	}
+}
+
+func (c *Collector) flushBatches() error {
+	return errors.Join(flushWorkers(c.droppingWorkers, 0), flushWorkers(c.blockingWorkers, 0))
+}
+
+// flushWorkers writes every batch that is older than age to the journal. With an age of 0 it also waits for busy
 // workers, so that no batch is left.
-func (c *Collector) flushBatches(age time.Duration) error {
+func flushWorkers(workers []*worker, age time.Duration) error {
 	var errs []error
 	now := time.Now().UnixNano()
-	for _, workers := range [][]*worker{c.blockingWorkers, c.droppingWorkers} {
-		for _, w := range workers {
-			if !w.mu.TryLock() { // the worker is in use, so its batch is still filling
-				if age > 0 {
-					continue
-				}
-				w.mu.Lock()
+	for _, w := range workers {
+		if !w.mu.TryLock() { // the worker is in use, so its batch is still filling
+			if age > 0 {
+				continue
 			}
-			errs = append(errs, w.flushAndUnlock(now-int64(age)))
+			w.mu.Lock()
 		}
+		errs = append(errs, w.flushAndUnlock(now-int64(age)))
 	}
 	return errors.Join(errs...)
 }

@@ -87,6 +87,8 @@ type script struct {
 	run func(ctx context.Context, in logs.Intake) error
 }
 
+func (script) Settings() []logs.Setting { return nil }
+
 func (s script) Run(ctx context.Context, in logs.Intake) error { return s.run(ctx, in) }
 
 func collector(m *memory, run func(ctx context.Context, in logs.Intake) error) *Collector {
@@ -248,6 +250,33 @@ func TestFullJournal(t *testing.T) {
 	})
 }
 
+func TestDatagramIsDetectedWhileAStreamWaits(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var seen []string
+		cfg := collector(&memory{room: make(chan struct{})}, func(ctx context.Context, _ logs.Intake) error {
+			<-ctx.Done()
+			return nil
+		}).cfg
+		cfg.NewEvaluator = func() Evaluator { return judge{&seen} }
+		c := New(cfg)
+		ctx, cancel := context.WithCancel(t.Context())
+		var running sync.WaitGroup
+		defer running.Wait()
+		defer cancel()
+		running.Go(func() { _ = c.Run(ctx) })
+		synctest.Wait()
+
+		from := c.inputs[0].Sender("10.0.0.9", netip.Addr{})
+		noError(t, c.open(logs.Wait, 0).Line(from, []byte("stream")))
+		noError(t, c.open(logs.Shed, 0).Line(from, []byte("datagram")))
+		time.Sleep(3 * maxBatchAge)
+		synctest.Wait()
+		if len(seen) != 1 || seen[0] != "datagram" {
+			t.Errorf("detection got %q, want the datagram", seen)
+		}
+	})
+}
+
 func TestABrokenJournalTakesNoLines(t *testing.T) {
 	m := &memory{broken: errors.New("flush: input/output error")}
 	c := collector(m, nil)
@@ -255,7 +284,7 @@ func TestABrokenJournalTakesNoLines(t *testing.T) {
 	if err := o.Line(from, []byte("before anybody knew")); err != nil {
 		t.Fatal(err)
 	}
-	if err := c.flushBatches(0); !errors.Is(err, m.broken) {
+	if err := c.flushBatches(); !errors.Is(err, m.broken) {
 		t.Fatal(err)
 	}
 	if err := o.Line(from, []byte("afterwards")); !errors.Is(err, m.broken) {

@@ -35,7 +35,7 @@ func TestLinesBeyondTheLimitAreStoredUnjoined(t *testing.T) {
 	o := c.open(logs.Wait, 0)
 	expect := func(wantWaiting int64, wantUnjoined uint64) {
 		t.Helper()
-		noError(t, c.flushBatches(0))
+		noError(t, c.flushBatches())
 		events, _ := m.counts()
 		if waiting, unjoined := c.Multiline(); waiting != wantWaiting || unjoined != wantUnjoined ||
 			events != int(wantUnjoined) {

@@ -44,7 +44,7 @@ func (r receipts) Next() uint64 { return r.in.collector.cfg.History.Next() }
 // Since implements logs.Receipts. It returns the tags of this input's events whose sequence number is first or higher.
 func (r receipts) Since(first uint64) (tags []uint64, err error) {
 	c := r.in.collector
-	if err := c.flushBatches(0); err != nil { // flush batches of any age: a failed input may have left lines in one
+	if err := c.flushBatches(); err != nil { // flush batches of any age: a failed input may have left lines in one
 		return nil, err
 	}
 	err = c.cfg.History.Since(first, func(e *event.Event) {
