@@ -12,7 +12,10 @@ import (
 	"syscall"
 )
 
-const mebibyte = 1 << 20
+const (
+	mebibyte        = 1 << 20
+	maxRaftLogBytes = 24 * mebibyte // the least that a node accepts
+)
 
 // footprint is what a node uses at the end of a month.
 type footprint struct {
@@ -34,20 +37,29 @@ func (y *yearsTest) measureFootprint(s *yearsSite) {
 		}
 		return errors.Join(os.Remove(answer), os.Rename(answer+".pprof", s.Data+"-"+formatToday()+".pprof"))
 	})
+	// The Raft log takes years to reach its limit here, and then shrinks. So it is compared with that limit instead.
+	var raftLogBytes int64
 	err := fs.WalkDir(os.DirFS(s.Data), ".", func(path string, entry fs.DirEntry, err error) error {
 		var stat syscall.Stat_t
 		if err == nil && !entry.IsDir() {
 			err = syscall.Lstat(filepath.Join(s.Data, path), &stat)
 		}
 		top, _, _ := strings.Cut(path, "/")
-		f.bytesByEntry[top] += 512 * stat.Blocks
-		f.diskBytes += 512 * stat.Blocks
+		if strings.HasPrefix(path, "raft/log/") {
+			raftLogBytes += 512 * stat.Blocks
+		} else {
+			f.bytesByEntry[top] += 512 * stat.Blocks
+			f.diskBytes += 512 * stat.Blocks
+		}
 		if errors.Is(err, fs.ErrNotExist) {
 			return nil // the node has deleted it meanwhile
 		}
 		return err
 	})
-	y.assert("the disk is measured", s, err)
+	if raftLogBytes > maxRaftLogBytes {
+		err = errors.Join(err, fmt.Errorf("got %d bytes, want at most %d", raftLogBytes, maxRaftLogBytes))
+	}
+	y.assert("the Raft log keeps its limit", s, err)
 	s.footprints = append(s.footprints, f)
 }
 

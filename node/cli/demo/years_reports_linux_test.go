@@ -161,10 +161,12 @@ func (y *yearsTest) issueReport(s *yearsSite, kind, period string) {
 	if !isDrafted {
 		return
 	}
-	// The schedule counts at the step, while the links are down. Only a draft that admits a gap is counted again.
+	// The schedule counts at the step, while the links are down and the kernel still has the old expiry times.
+	// Only a draft that says so is counted again.
 	recount := reportmod.ActOnReportInput{ID: draft.ID, Body: report.Request{Action: report.Recount}}
 	y.await("all sites answer for a report", s, func() error {
-		if len(draft.Stats.Missing) == 0 {
+		refused := listRefusedAtCounties(&draft.Stats)
+		if len(draft.Stats.Missing)+len(refused) == 0 {
 			return nil
 		}
 		recounted, err := reportmod.ActOnReport.Call(y.ctx, s.Client(), recount)
@@ -172,11 +174,24 @@ func (y *yearsTest) issueReport(s *yearsSite, kind, period string) {
 			return err
 		}
 		draft = recounted
-		return fmt.Errorf("got no answer from %v", draft.Stats.Missing)
+		return fmt.Errorf("got no answer from %v, and the refused blocks %+v", draft.Stats.Missing, refused)
 	})
 	y.assert("a "+kind+" report equals the generator's counts", s, y.compareReport(s, &draft.Stats))
 	y.assert("a report names its days without data", s, y.checkCoverage(s, &draft.Stats))
 	y.assert("a report is signed", s, y.signReport(s, &draft))
+}
+
+// listRefusedAtCounties leaves out the province and the city, which have chosen not to block.
+func listRefusedAtCounties(summary *stats.Summary) (refused []stats.Block) {
+	if summary.Attacks == nil {
+		return nil
+	}
+	for _, block := range summary.Attacks.Blocks {
+		if block.State == stats.BlockRefused && block.SiteName != siteName(province) && block.SiteName != siteName(city) {
+			refused = append(refused, block)
+		}
+	}
+	return refused
 }
 
 // signReport issues a report as a site's only officer does. A login with a password asks for the letters in a picture,

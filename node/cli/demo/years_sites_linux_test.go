@@ -98,7 +98,7 @@ func (y *yearsTest) initSite(s *yearsSite) {
 	settings := []string{
 		"console.listen=127.0.0.1:0", "console.plain=true", "capture.home_net=[10.0.0.0/8]",
 		"backup.every=720h", "backup.dir=" + s.Data + "-backups",
-		smallReserve, "limits.raft_log=24MiB", fmt.Sprint("limits.alert_groups=", 240_000/loadDivisor),
+		smallReserve, fmt.Sprintf("limits.raft_log=%dMiB", maxRaftLogBytes/mebibyte), fmt.Sprint("limits.alert_groups=", 240_000/loadDivisor),
 	}
 	if s == y.busy {
 		settings = append(settings, enforcementSettings(s.Node)...)
