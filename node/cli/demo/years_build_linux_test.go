@@ -35,6 +35,8 @@ func listSourceEdits() []sourceEdit {
 		},
 		// Each monthly password is compared with six earlier ones, which would take minutes in all.
 		{"node/auth/user/password.go", `salt, passes, kib, threads, verifierBytes`, "salt, passes, kib/100, threads, verifierBytes"},
+		// The daily totals get their part of the largest default. The other observations do not grow with the load.
+		{"node/soc/report/reportmod/totals.go", `m\.Limits\.Value\(limits\.Observations\)`, fmt.Sprint(4 << 30 / loadDivisor)},
 		scaleConstant("cascade/acts/table.go", "quotaBytesMax"),
 		scaleConstant("node/siem/alertindex/rollup.go", "rollupCountersMax"),
 		scaleConstant("node/siem/blocking/admission.go", "maxOwnOrders"),
