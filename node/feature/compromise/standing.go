@@ -17,6 +17,9 @@ const (
 	markRetention = 30 * 24 * time.Hour
 )
 
+// DecisionTopic is the topic of the decisions on hosts, all of which stand.
+const DecisionTopic = topic
+
 // DecisionLog is a log that never evicts the decisions that stand. decisionlog.Log documents the methods.
 type DecisionLog interface {
 	actlog.Log

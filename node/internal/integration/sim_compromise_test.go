@@ -182,7 +182,7 @@ func (o *outbreak) checkList(n *simNode, verdicts map[hostKey]string) error {
 		case want == nil:
 			return fmt.Errorf("host %v is listed twice, or is no infected host of the subtree", key)
 		case got != verdicts[key]:
-			return fmt.Errorf("host %v is %q, and at its own site %q", key, got, verdicts[key])
+			return fmt.Errorf("host %v is %q, and at its own site %q%s", key, got, verdicts[key], o.describeHost(listed.ID))
 		case listed.Derived:
 			return fmt.Errorf("host %v is derived from alerts, although its site keeps verdicts", key)
 		case !want.isDecided && (listed.Certainty != want.certainty || listed.State != compromise.Open):
@@ -196,6 +196,17 @@ func (o *outbreak) checkList(n *simNode, verdicts map[hostKey]string) error {
 		return fmt.Errorf("hosts are lost: %v", slices.Collect(maps.Keys(missing)))
 	}
 	return nil
+}
+
+// describeHost returns what each node knows of a host, for the message of a failure.
+func (o *outbreak) describeHost(id compromise.ID) string {
+	var text []byte
+	for _, n := range o.nodes {
+		if story, err := n.node.compromise().Service.HostStory(o.t.Context(), string(id), nil); err == nil {
+			text = fmt.Appendf(text, "\n%s/%s: last active %s, %v", n.cfg.Site, n.cfg.Node, story.Host.Last, story.History)
+		}
+	}
+	return string(text)
 }
 
 // checkDecisions checks that a host's history at n has one decision by each of these people.

@@ -274,9 +274,13 @@ func (o *officers) fillHistory(n *simNode) {
 	}
 	ctx, cancel := context.WithTimeout(o.t.Context(), time.Second)
 	defer cancel()
-	if _, err := n.node.triage().Decisions.History.Expiring.Append(ctx, "close", drafts...); err == nil {
-		o.FullHistories++
+	// No single action fills a real history.
+	for batch := range slices.Chunk(drafts, count/2) {
+		if _, err := n.node.triage().Decisions.Append(ctx, "close", batch...); err != nil {
+			return
+		}
 	}
+	o.FullHistories++
 }
 
 // check compares the healed tree with the model. It does so again after further routine work, which must undo nothing.

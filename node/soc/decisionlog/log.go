@@ -7,6 +7,7 @@ import (
 	"math"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/cascade/acts"
@@ -31,6 +32,11 @@ type Log struct {
 
 	mu    sync.Mutex
 	index copyIndex
+	// standingTopic is the topic of which every act stands.
+	standingTopic string
+
+	// completedUpTo is the position in the history up to which completeDecisions has read.
+	completedUpTo atomic.Uint64
 
 	// Only Adopt uses these fields.
 	adoptedUpTo uint64
@@ -132,6 +138,9 @@ func (l *Log) Watch() <-chan struct{} { return l.History.Watch() }
 // Append implements actlog.Log. It copies the acts of a case from the first draft that stands. A draft that stands, or
 // that ends a decision, is accepted even if the history takes no more acts of its case.
 func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...acts.Draft) ([]string, error) {
+	if err := l.completeDecisions(ctx); err != nil {
+		return nil, err
+	}
 	history, copies, err := l.readBoth(listCases(drafts))
 	if err != nil {
 		return nil, err

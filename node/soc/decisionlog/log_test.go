@@ -41,6 +41,18 @@ func TestDecisionsOutliveEvictionAndReturnAfterARestore(t *testing.T) {
 	})
 }
 
+func TestADecisionWhoseCopyWasInterruptedOutlivesEviction(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newTestSite(t, county, smallQuota)
+		s.SetStandingTopic(hostTopic)
+		decideOnHost(t, s.expiring, "clean") // only the first of the two commits
+		must(s.Append(t.Context(), "", draftClosings(0, 1)...))
+		s.overflowHistory()
+		expectDecisions(t, s.expiring, "")
+		expectDecisions(t, s, "clean@440106")
+	})
+}
+
 func TestEarlierReleasesSeeAndMakeDecisions(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		top := newTestSite(t, province, smallQuota)

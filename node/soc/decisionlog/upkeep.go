@@ -8,13 +8,59 @@ import (
 	"slices"
 
 	"fengsui/cascade/acts"
+	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 )
 
 const (
 	adoptionBatch = 64   // cases
 	releaseBatch  = 1000 // acts
+	// maxRecentActs is how far back Append looks for a missing copy. Adopt has had time for the earlier acts.
+	maxRecentActs = 4096
 )
+
+// SetStandingTopic declares that every act of a topic stands.
+func (l *Log) SetStandingTopic(topic string) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.standingTopic = topic
+}
+
+// completeDecisions copies this site's decisions whose Append was interrupted between its two commits. New acts could
+// otherwise evict such a decision here, although other sites have received it.
+func (l *Log) completeDecisions(ctx context.Context) error {
+	end, err := l.History.End()
+	if err != nil {
+		return err
+	}
+	after := max(l.completedUpTo.Load(), end-min(end, maxRecentActs))
+	recent := map[acts.Case]bool{}
+	end, err = l.History.Expiring.Changes(after, func(c acts.Case, origin identity.Site) {
+		if origin == l.Lasting.Site {
+			recent[c] = true
+		}
+	})
+	if err != nil {
+		return err
+	}
+	err = l.readIndex(func(ix *copyIndex) {
+		maps.DeleteFunc(recent, func(c acts.Case, _ bool) bool { return c.Topic != l.standingTopic && !ix.cases[c] })
+	})
+	if err != nil {
+		return err
+	}
+	// A full quota must not hold up routine work. Adopt reports it.
+	_, err = l.copyMissing(ctx, slices.Collect(maps.Keys(recent)))
+	if err != nil && !isRefusal(err) && !errors.Is(err, acts.ErrQuotaExceeded) {
+		return err
+	}
+	l.completedUpTo.Store(end)
+	return nil
+}
+
+func isRefusal(err error) bool {
+	return errors.Is(err, ErrQuotaExceeded) || errors.Is(err, acts.ErrFull)
+}
 
 // Adopt makes the copies that are missing, such as those of the acts of earlier releases. It covers all cases of a
 // topic, the given cases, and every case that has a copy already. Calls must not be concurrent.
@@ -24,9 +70,12 @@ func (l *Log) Adopt(ctx context.Context, topic string, cases []acts.Case) error 
 	}
 	var refusal error
 	for batch := range slices.Chunk(slices.Collect(maps.Keys(l.unadopted)), adoptionBatch) {
-		err := l.adoptCases(ctx, batch)
-		if err != nil && !errors.Is(err, ErrQuotaExceeded) && !errors.Is(err, acts.ErrFull) {
+		completed, err := l.copyMissing(ctx, batch)
+		if err != nil && !isRefusal(err) {
 			return err
+		}
+		for _, c := range completed {
+			delete(l.unadopted, c)
 		}
 		refusal = cmp.Or(refusal, err)
 	}
@@ -62,11 +111,12 @@ func (l *Log) findUnadopted(topic string, cases []acts.Case) error {
 	return err
 }
 
-// adoptCases copies the acts of some cases. An origin whose share is full does not hold up the others.
-func (l *Log) adoptCases(ctx context.Context, cases []acts.Case) error {
+// copyMissing copies the acts of some cases, and returns those that lack no copy now. An origin whose share is full
+// does not hold up the others.
+func (l *Log) copyMissing(ctx context.Context, cases []acts.Case) (completed []acts.Case, _ error) {
 	history, copies, err := l.readBoth(cases)
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var missing []acts.Act
 	var refusal error
@@ -88,15 +138,16 @@ func (l *Log) adoptCases(ctx context.Context, cases []acts.Case) error {
 			missing = append(missing, a)
 		}
 	}
+	ctx = ledger.WithActor(ctx, ledger.Actor{}, nil) // the copies are no person's action
 	if err := l.appendCopies(ctx, copyLabel, missing); err != nil {
-		return err
+		return nil, err
 	}
 	for _, c := range cases {
 		if !isWaiting[c] {
-			delete(l.unadopted, c)
+			completed = append(completed, c)
 		}
 	}
-	return refusal
+	return completed, refusal
 }
 
 // ReleaseEnded removes the copies of the cases for which hasEnded is true, once the neighbours have them. It also

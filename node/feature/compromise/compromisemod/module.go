@@ -76,6 +76,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	m.triage.Decisions.SetStandingTopic(compromise.DecisionTopic)
 	svc, err := compromise.New(compromise.Config{
 		Site:         m.Site,
 		Tree:         &m.Lineage, // the current hierarchy of sites
