@@ -269,7 +269,7 @@ func TestDatagramIsDetectedWhileAStreamWaits(t *testing.T) {
 		from := c.inputs[0].Sender("10.0.0.9", netip.Addr{})
 		noError(t, c.open(logs.Wait, 0).Line(from, []byte("stream")))
 		noError(t, c.open(logs.Shed, 0).Line(from, []byte("datagram")))
-		time.Sleep(3 * maxBatchAge)
+		<-time.After(3 * maxBatchAge) // simulated time
 		synctest.Wait()
 		if len(seen) != 1 || seen[0] != "datagram" {
 			t.Errorf("detection got %q, want the datagram", seen)
