@@ -9,6 +9,7 @@ import (
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
+	"time"
 
 	"go.etcd.io/bbolt"
 
@@ -197,5 +198,38 @@ func TestAnUnreadableRunBlocksNobody(t *testing.T) {
 		mid.awaitDelivered(b, 10)
 		top.until(func() bool { list, _ := top.held(county2, wire.ClassAlarm); return len(list) == 10 })
 		top.check(county, wire.ClassAlarm, 10)
+	})
+}
+
+func TestExpiredRecordsStayDeliveredWhenTheParentIsRestored(t *testing.T) {
+	shared()
+	synctest.Test(t, func(t *testing.T) {
+		mid, low := newTier(t, city), newTier(t, county)
+		archive := &shelf{t: t, entries: map[uint64][]*journal.Entry{}}
+		low.away = archive
+		low.under(mid).start()
+		k := low.produce(wire.ClassAlert, 0, 100, 50)
+		low.awaitDelivered(k, 100)
+		archive.leave(low, wire.ClassAlert)
+		low.stop()
+		<-time.After(400 * 24 * time.Hour)
+		expiry := journal.ExpireBody(journal.RunRef{Class: wire.ClassAlert, Number: 1}, false /* top */)
+		if _, err := low.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindExpire, Body: expiry}); err != nil {
+			t.Fatal(err)
+		}
+		low.start()
+		low.produce(wire.ClassAlert, 100, 10, 50)
+		low.awaitDelivered(k, 110)
+		state := backup(t, mid)
+		low.produce(wire.ClassAlert, 110, 10, 50)
+		low.awaitDelivered(k, 120)
+
+		restored := again(t, mid, state)
+		low.moved(restored)
+		restored.await(k, 120)
+		<-time.After(time.Minute)
+		if got := low.lane(k).Pending(); got != 0 {
+			t.Errorf("%d records are pending, want none", got)
+		}
 	})
 }

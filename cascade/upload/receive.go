@@ -130,7 +130,23 @@ func (s *session) reconcileStream(stream *streamState, parentEnds journal.Ends) 
 		// again.
 		stream.skip(1)
 	}
-	return s.resyncStream(stream, parentEnds)
+	if err := s.resyncStream(stream, parentEnds); err != nil {
+		return err
+	}
+	if stream.phase == phaseReady && !info.Ends.HasOverlap() && !parentEnds.HasOverlap() {
+		stream.markSharedBranches(info.Ends)
+	}
+	return nil
+}
+
+// markSharedBranches counts as delivered the parent's branches that lie within this site's. Examining the journal
+// again would not find the records that have expired here.
+func (s *streamState) markSharedBranches(ownEnds journal.Ends) {
+	for _, branch := range s.parentEnds {
+		if s.sharedHeads[branch.After] && ownEnds.Spans(branch) {
+			s.delivered = s.delivered.With(branch)
+		}
+	}
 }
 
 // resyncStream adopts the parent's ends as the basis for further batches, and resumes the stream from its first skipped
