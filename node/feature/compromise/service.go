@@ -156,5 +156,5 @@ func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
 
 // ListLimits returns the usage of the records, against the limit from which only conclusive evidence is taken.
 func (svc *Service) ListLimits() []limits.Fixed {
-	return []limits.Fixed{{Name: "evidence of compromise", Used: int64(svc.RecordCount()), Max: maxSuspectRecords, Lost: svc.Refused()}}
+	return []limits.Fixed{{Name: "evidence of compromise", Used: svc.RecordCount(), Max: maxSuspectRecords, Lost: svc.Refused()}}
 }
