@@ -165,8 +165,7 @@ func (y *yearsTest) issueReport(s *yearsSite, kind, period string) {
 	// Only a draft that says so is counted again.
 	recount := reportmod.ActOnReportInput{ID: draft.ID, Body: report.Request{Action: report.Recount}}
 	y.await("all sites answer for a report", s, func() error {
-		refused := listRefusedAtCounties(&draft.Stats)
-		if len(draft.Stats.Missing)+len(refused) == 0 {
+		if checkAnswers(&draft.Stats) == nil {
 			return nil
 		}
 		recounted, err := reportmod.ActOnReport.Call(y.ctx, s.Client(), recount)
@@ -174,11 +173,19 @@ func (y *yearsTest) issueReport(s *yearsSite, kind, period string) {
 			return err
 		}
 		draft = recounted
-		return fmt.Errorf("got no answer from %v, and the refused blocks %+v", draft.Stats.Missing, refused)
+		return checkAnswers(&draft.Stats)
 	})
 	y.assert("a "+kind+" report equals the generator's counts", s, y.compareReport(s, &draft.Stats))
 	y.assert("a report names its days without data", s, y.checkCoverage(s, &draft.Stats))
 	y.assert("a report is signed", s, y.signReport(s, &draft))
+}
+
+func checkAnswers(summary *stats.Summary) error {
+	refused := listRefusedAtCounties(summary)
+	if len(summary.Missing)+len(refused) == 0 {
+		return nil
+	}
+	return fmt.Errorf("got no answer from %v, and the refused blocks %+v", summary.Missing, refused)
 }
 
 // listRefusedAtCounties leaves out the province and the city, which have chosen not to block.
