@@ -147,7 +147,14 @@ func kinds(cfg *config.Config) []datadir.Kind {
 			InUse:     true,
 			MoveAside: dropLog,
 		},
-		{Name: kindLedger, Patterns: globs("raft/log/*.wal"), RemovedInOrder: true, InUse: true, MoveAside: dropLog},
+		{
+			Name:           kindLedger,
+			Patterns:       globs("raft/log/*.wal"),
+			RemovedInOrder: true,
+			Replaces:       replacesSegment,
+			InUse:          true,
+			MoveAside:      dropLog,
+		},
 		{
 			Name:          kindLedger,
 			Patterns:      globs("raft/snapshots/*/*"),
@@ -327,3 +334,11 @@ func dayExpired(cfg *config.Config, name string) bool {
 
 // globs lists the patterns of a kind.
 func globs(patterns ...string) []string { return patterns }
+
+// replacesSegment recognises a Raft log whose last entries a new leader has overwritten. The log then deletes their
+// segments, and begins a newer one at the same index or before it. Both numbers in a name have a fixed width.
+func replacesSegment(present, missing string) bool {
+	presentIndex, presentID, _ := strings.Cut(present, "-")
+	missingIndex, missingID, _ := strings.Cut(missing, "-")
+	return path.Ext(present) == ".wal" && presentID > missingID && presentIndex <= missingIndex
+}

@@ -126,7 +126,7 @@ func (c *comparison) checkMissing() finding {
 		lost = phase != lastRunUnknown && !k.Expired(c.name)
 	case k.Form == Appended:
 		lost = phase != lastRunUnknown && c.recorded.Size > 0
-	case k.RemovedInOrder && !lost:
+	case k.RemovedInOrder && !lost && !c.isReplaced():
 		// a queue is removed in name order, so the file is lost if an earlier one still exists
 		for name := range in.rec.Files {
 			sameQueue := path.Dir(name) == path.Dir(c.name) && path.Ext(name) == path.Ext(c.name)
@@ -147,6 +147,20 @@ func (c *comparison) checkMissing() finding {
 	}
 	in.markDirty(k)
 	return c.finding
+}
+
+// isReplaced reports whether another file of its folder takes the place of the missing file.
+func (c *comparison) isReplaced() bool {
+	if c.kind.Replaces == nil {
+		return false
+	}
+	files, _ := os.ReadDir(c.inventory.path(path.Dir(c.name))) // an unreadable folder has no replacement
+	for _, file := range files {
+		if c.kind.Replaces(file.Name(), path.Base(c.name)) {
+			return true
+		}
+	}
+	return false
 }
 
 func (in *Inventory) exists(name string) bool {

@@ -74,6 +74,8 @@ type Kind struct {
 	// code that opens it moves it aside.
 	Valid   func([]byte) bool
 	Expired func(name string) bool // reports whether a Folder may have been removed by now
+	// Replaces, if set, reports whether a file takes the place of one that is missing from a queue. It gets base names.
+	Replaces func(present, missing string) bool
 	// MoveAside, if set, disposes of a damaged file in place of the usual move to damaged/. It returns the file's new
 	// location, if it has one. It is also called for a deleted file.
 	MoveAside func(name string) (string, error)
