@@ -80,11 +80,24 @@ func (s *sim) trackUnsaved(n *simNode, d unsavedDecision) {
 
 // expectRollBackAlert counts the one alert with which a site may report its old copy among those that it has raised.
 func (s *sim) expectRollBackAlert(origin string, a *api.Alert) {
+	if r := s.rollBack; r != nil && origin != r.target.cfg.Site && a.Rule == "site-rolled-back" {
+		// A further epoch shows that the site has seen a fork of its records, and not a lost policy.
+		s.t.Fatalf("%s reports a roll-back that never happened: %+v\nstreams: %+v", origin, a, s.listStreams(origin))
+	}
 	if r := s.rollBack; r != nil && r.mayAlert && origin == r.target.cfg.Site && a.Rule == "site-rolled-back" {
 		r.mayAlert = false
 		s.raised++
 		s.expect[origin] = slices.Insert(s.expect[origin], 0, a.SID)
 	}
+}
+
+func (s *sim) listStreams(site string) []api.Balance {
+	for _, n := range s.nodes {
+		if n.cfg.Site == site && n.node != nil {
+			return sure(n.node.records.Reader.Balance(false)).Streams
+		}
+	}
+	return nil
 }
 
 func (r *rollBack) play(scene int) {
