@@ -15,7 +15,8 @@ import (
 
 // plantedCode is inserted before a piece of the source. The environment turns each fault on, so one build serves all.
 var plantedCode = []struct{ file, before, code string }{
-	{"cascade/issue/table.go", "base := TermsOf(newest).Base", `if planted == "pruning" { needed = nil }`},
+	// The running version is also protected as the base of a version that its issuer refuses.
+	{"cascade/issue/table.go", "for _, old := range versions[:", `if planted == "pruning" { needed, base = nil, 0 }`},
 	{
 		"node/site/policy/blocklist.go", "b.selection.Store(selection)",
 		`if planted == "full-firewall" && len(selection.SkippedOrders) > 0 { selection.Blocks = nil }`,
@@ -40,7 +41,7 @@ var plantedFaults = []struct {
 	seed            int
 }{
 	{"pruning", `runs "" as ruleset`, 9},
-	{"full-firewall", `the firewall of .* holds \[\]`, 9},
+	{"full-firewall", `the firewall of .* holds \[\]`, 136},
 	{"evicted-hosts", `every verdict in every place`, 6},
 	{"evicted-orders", `order \S+ of \d+ is ""|has dropped order`, 7},
 	{"erased-indicators", `indicator \S+ of 440000 is ""`, 12},
