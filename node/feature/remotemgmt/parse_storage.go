@@ -17,12 +17,12 @@ func parseRetention(args []string) (config.IssuedKeys, error) {
 	if err != nil {
 		return nil, err
 	}
-	least := config.Default()
-	wanted, _ := least.WithIssued(issued)
-	if min(wanted.History.Days-least.History.Days, wanted.Store.EventDays-least.Store.EventDays,
-		wanted.Store.LogDays-least.Store.LogDays, wanted.Store.AlertDays-least.Store.AlertDays) < 0 {
+	defaults := config.Default()
+	wanted, _ := defaults.WithIssued(issued)
+	if min(wanted.History.Days-defaults.History.Days, wanted.Store.EventDays-defaults.Store.EventDays,
+		wanted.Store.LogDays-defaults.Store.LogDays, wanted.Store.AlertDays-defaults.Store.AlertDays) < 0 {
 		return nil, fmt.Errorf("retention from above is at least the default: history=%d events=%d logs=%d alerts=%d",
-			least.History.Days, least.Store.EventDays, least.Store.LogDays, least.Store.AlertDays)
+			defaults.History.Days, defaults.Store.EventDays, defaults.Store.LogDays, defaults.Store.AlertDays)
 	}
 	return issued, nil
 }

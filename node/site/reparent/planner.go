@@ -33,7 +33,7 @@ type Planner struct {
 	// Self returns this site's own status report.
 	Self func() *wire.SiteState
 	View func() (api.TopologySite, error)
-	// DirectRoutes says whether counties get the direct route without an order.
+	// DirectRoutes authorises the direct route of each county automatically.
 	DirectRoutes bool
 	Jobs         *background.Runner
 	// ChildrenReported reports whether the children have had time to report since this node started.

@@ -217,7 +217,7 @@ func (c *caseState) after(t time.Time, s plan.Span) time.Time {
 	return c.dueAfter(t, s).At
 }
 
-// dueAfter is like after, and also says whether that instant is provisional.
+// dueAfter returns the deadline that lies the span s after t, with its provisional flag.
 func (c *caseState) dueAfter(t time.Time, s plan.Span) plan.Due {
 	due := c.calendar.After(t.In(c.plan.Zone), s)
 	return plan.Due{At: due.LastInstant(), Provisional: due.Provisional}

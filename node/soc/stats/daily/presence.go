@@ -64,7 +64,7 @@ func (p *Presence) RecordPast(days []Day) error {
 	return p.setBits(p.reported, pastOwner, append([]Day{0}, days...))
 }
 
-// setBits writes only what is new.
+// setBits marks the days in the owner's bitmaps, and stores only the changed bitmaps.
 func (p *Presence) setBits(bitmaps *lwwstore.Collection[[]byte], owner string, days []Day) error {
 	changed := map[string][]byte{}
 	for _, day := range days {
