@@ -270,6 +270,7 @@ func (c *checker) newJob(f *fileState) *job {
 	j.file = f
 	j.chunk = j.chunk[:0]
 	j.events.Reset()
+	j.isInventory = f != nil && f.kind == kindInventory
 	j.hasContext = false
 	return j
 }

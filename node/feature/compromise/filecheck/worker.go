@@ -19,6 +19,8 @@ type job struct {
 	file   *fileState
 	chunk  []byte
 	events event.Batch
+	// isInventory is copied from the file's kind, which the reader of a log sets only when its jobs are under way.
+	isInventory bool
 	// hasContext is set for events that were set aside, and now have their parent, origin and session.
 	hasContext bool
 }
@@ -105,7 +107,7 @@ func (w *worker) readEvent(e *event.Event) {
 		w.folder = w.checker.machines.noteJob(w.job)
 		w.sources.startJob()
 	}
-	if w.job.file.kind == kindInventory {
+	if w.job.isInventory {
 		w.sources.observeItem(e, w.folder)
 		if a := newFileAlert(e); a != nil {
 			w.raise(a, e)
