@@ -292,10 +292,20 @@ func (n *simNode) holds(origin string) error {
 		return err
 	}
 	if want := n.s.expect[origin]; !slices.Equal(have, want) {
-		return fmt.Errorf("%s/%s holds %d alerts of %s, %d were raised", n.cfg.Site, n.cfg.Node, len(have), origin,
-			len(want))
+		return fmt.Errorf("%s/%s holds %d alerts of %s, %d were raised; the nodes' own: %q", n.cfg.Site, n.cfg.Node, len(have), origin,
+			len(want), n.listPlatformAlerts(origin))
 	}
 	return nil
+}
+
+// listPlatformAlerts describes the alerts that a site has raised about itself.
+func (n *simNode) listPlatformAlerts(origin string) (list []string) {
+	for _, a := range sure(n.node.records.Reader.Alerts(n.s.t.Context(), api.AlertFilter{Origin: origin, Limit: 1000})).Alerts {
+		if a.SID == 0 {
+			list = append(list, fmt.Sprintf("%s %s: %s", a.Time.Format(time.TimeOnly), a.Rule, a.Msg))
+		}
+	}
+	return list
 }
 
 // settled waits until every node that is on holds every alert of its site and of those below, exactly once, and the
