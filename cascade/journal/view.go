@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"math"
+	"slices"
 	"time"
 
 	"go.etcd.io/bbolt"
@@ -45,9 +46,8 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		if err := stream.read(v); err != nil {
 			return true, err
 		}
-		// Only a stream with overlapping branches needs the correction below.
 		if !stream.Ends.HasOverlap() {
-			return true, nil
+			return true, countExpiredAsDelivered(b, stream)
 		}
 		// stream.Above lists the ranges of sequence numbers that the parent holds. Where two branches overlap, it
 		// counts the shared numbers only once, so it understates what was delivered.
@@ -62,6 +62,29 @@ func Streams(b *bbolt.Bucket, class wire.Class) (list []*StreamState, err error)
 		return true, err
 	})
 	return list, err
+}
+
+// countExpiredAsDelivered corrects a stream after a move to another parent. That parent never gets the records that
+// have expired here, but the former one had them. No more records can wait than the journal has yet to send.
+func countExpiredAsDelivered(b *bbolt.Bucket, stream *StreamState) error {
+	if stream.Pending() == 0 {
+		return nil
+	}
+	class, err := ClassOf(b, stream.Class)
+	if err != nil {
+		return err
+	}
+	unsent := class.Next - class.Above
+	if stream.Pending() <= unsent {
+		return nil
+	}
+	runs, err := Runs(b, stream.Class, 0)
+	if slices.ContainsFunc(runs, func(run *Run) bool { return run.Expired }) {
+		first := stream.Ends[0].First
+		expired := Link{First: first, Last: first + stream.Pending() - unsent - 1}
+		stream.Above = slices.Insert(stream.Above, 0, expired)
+	}
+	return err
 }
 
 // StreamOf returns the state of one stream. For an unknown stream, its branches and counts are zero.

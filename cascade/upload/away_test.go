@@ -201,25 +201,32 @@ func TestAnUnreadableRunBlocksNobody(t *testing.T) {
 	})
 }
 
+// deliverAndExpire delivers 110 alerts, of which the first 100 have expired at the child.
+func deliverAndExpire(t *testing.T, low, mid *tier) journal.Stream {
+	t.Helper()
+	archive := &shelf{t: t, entries: map[uint64][]*journal.Entry{}}
+	low.away = archive
+	low.under(mid).start()
+	k := low.produce(wire.ClassAlert, 0, 100, 50)
+	low.awaitDelivered(k, 100)
+	archive.leave(low, wire.ClassAlert)
+	low.stop()
+	<-time.After(400 * 24 * time.Hour)
+	expiry := journal.ExpireBody(journal.RunRef{Class: wire.ClassAlert, Number: 1}, false /* top */)
+	if _, err := low.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindExpire, Body: expiry}); err != nil {
+		t.Fatal(err)
+	}
+	low.start()
+	low.produce(wire.ClassAlert, 100, 10, 50)
+	low.awaitDelivered(k, 110)
+	return k
+}
+
 func TestExpiredRecordsStayDeliveredWhenTheParentIsRestored(t *testing.T) {
 	shared()
 	synctest.Test(t, func(t *testing.T) {
 		mid, low := newTier(t, city), newTier(t, county)
-		archive := &shelf{t: t, entries: map[uint64][]*journal.Entry{}}
-		low.away = archive
-		low.under(mid).start()
-		k := low.produce(wire.ClassAlert, 0, 100, 50)
-		low.awaitDelivered(k, 100)
-		archive.leave(low, wire.ClassAlert)
-		low.stop()
-		<-time.After(400 * 24 * time.Hour)
-		expiry := journal.ExpireBody(journal.RunRef{Class: wire.ClassAlert, Number: 1}, false /* top */)
-		if _, err := low.ledger.Propose(t.Context(), ledger.Command{Kind: journal.KindExpire, Body: expiry}); err != nil {
-			t.Fatal(err)
-		}
-		low.start()
-		low.produce(wire.ClassAlert, 100, 10, 50)
-		low.awaitDelivered(k, 110)
+		k := deliverAndExpire(t, low, mid)
 		state := backup(t, mid)
 		low.produce(wire.ClassAlert, 110, 10, 50)
 		low.awaitDelivered(k, 120)
@@ -231,5 +238,27 @@ func TestExpiredRecordsStayDeliveredWhenTheParentIsRestored(t *testing.T) {
 		if got := low.lane(k).Pending(); got != 0 {
 			t.Errorf("%d records are pending, want none", got)
 		}
+	})
+}
+
+func TestExpiredRecordsDoNotWaitForANewParent(t *testing.T) {
+	shared()
+	synctest.Test(t, func(t *testing.T) {
+		low := newTier(t, county)
+		k := deliverAndExpire(t, low, newTier(t, city))
+		next := newTier(t, city)
+		low.moved(next)
+		next.await(k, 10)
+		checkPending := func(want uint64) {
+			t.Helper()
+			<-time.After(time.Minute)
+			if got := low.lanes(county)[0].Pending(); got != want {
+				t.Errorf("%d records are pending, want %d", got, want)
+			}
+		}
+		checkPending(0)
+		low.stop()
+		low.produce(wire.ClassAlert, 110, 5, 50)
+		checkPending(5)
 	})
 }
