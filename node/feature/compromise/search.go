@@ -4,9 +4,9 @@ import (
 	"runtime"
 	"slices"
 	"strings"
-	"sync"
 
 	"fengsui/analyze/evidence"
+	"fengsui/federation/task"
 )
 
 // maxSearchWorkers leaves the other cores of a large machine to detection.
@@ -20,7 +20,7 @@ func (svc *Service) filterByWords(hosts []*host, views directories, text string)
 	}
 	workers := min(runtime.GOMAXPROCS(0), maxSearchWorkers)
 	parts := slices.Collect(slices.Chunk(hosts, len(hosts)/workers+1))
-	var running sync.WaitGroup
+	var running task.Group
 	for i := range parts {
 		running.Go(func() {
 			search := newWordSearch(text)

@@ -14,6 +14,7 @@ import (
 	"fengsui/cascade/proof"
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 )
@@ -138,7 +139,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 		isOwnAudit := func(stream journal.Stream) bool {
 			return stream.Origin == r.cfg.Site && stream.Class == wire.ClassAudit
 		}
-		err := r.export(ctx, pipeWriter, isOwnAudit, api.ExportRequest{}, &api.Export{})
+		err := task.Catch(func() error { return r.export(ctx, pipeWriter, isOwnAudit, api.ExportRequest{}, &api.Export{}) })
 		written <- err
 		_ = pipeWriter.CloseWithError(err) // never fails
 	}()

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/capture/source"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/siem/detection/alerting"
 	"fengsui/node/storage/ingest"
@@ -141,8 +142,17 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	src := &timingSource{Source: r.src}
 	replayWorker := r.worker
 	sink := r.sink
-	err := s.processFrames(ctx, src, replayWorker, sink)
-	sink.Close()
+	var hints []api.BlindSpot
+	// No service supervises this goroutine, so a panic after the last packet would end the node.
+	err := task.Catch(func() error {
+		defer sink.Close()
+		err := s.processFrames(ctx, src, replayWorker, sink)
+		// Tell the user about faults of the capture that may have hidden attacks, such as one-sided sessions.
+		if stats := replayWorker.pipe.Stats(); s.cfg.DescribeFaults != nil {
+			hints = s.cfg.DescribeFaults(s.cfg.Pipeline.Faults(&stats))
+		}
+		return err
+	})
 	state := "done"
 	switch {
 	case ctx.Err() != nil:
@@ -153,11 +163,6 @@ func (s *Sensor) runReplay(ctx context.Context, r *replay) {
 	// The job counts as running until the ledger has its alerts. A node that is stopping does not wait for that.
 	if waitErr := r.queuedAlerts.Wait(ctx); waitErr != nil && state == "done" {
 		state = "cancelled"
-	}
-	// Tell the user about faults of the capture that may have hidden attacks, such as one-sided sessions.
-	var hints []api.BlindSpot
-	if stats := replayWorker.pipe.Stats(); s.cfg.DescribeFaults != nil {
-		hints = s.cfg.DescribeFaults(s.cfg.Pipeline.Faults(&stats))
 	}
 	r.mu.Lock()
 	r.state = state

@@ -235,6 +235,18 @@ func TestReplayBackPressureLosesNothing(t *testing.T) {
 	}
 }
 
+func TestAPanicAfterTheLastPacketFailsOnlyItsReplay(t *testing.T) {
+	files := map[string]func() *tape{"a": func() *tape { return &tape{n: 3} }}
+	b := startWith(t, 0, nil, files, func(cfg *Config) {
+		cfg.DescribeFaults = func([]pipeline.Fault) []api.BlindSpot { panic("out of range") }
+	})
+	j := startReplay(t, b, api.ReplayRequest{Path: file(t, "a")})
+	got, err := b.sensor.Wait(t.Context(), j.ID)
+	if err != nil || got.State != "failed" || got.Committed != 3 {
+		t.Errorf("Wait = %+v, %v, want a failed replay with 3 committed alerts", got, err)
+	}
+}
+
 func TestReplayCancelAndRefusals(t *testing.T) {
 	b := start(t, 0, nil, map[string]func() *tape{
 		"hold": func() *tape { return &tape{n: 1, hold: true} },

@@ -15,6 +15,7 @@ import (
 
 	"fengsui/capture/pipeline"
 	"fengsui/cascade/journal"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/soc/notify"
@@ -97,7 +98,7 @@ func (t *Tester) Run(ctx context.Context, r api.SelfTestRequest) (api.SelfTest, 
 		committed = runStage(ledgerStage, func() outcome { return t.commit(ctx, record) })
 	}
 	if committed {
-		var both sync.WaitGroup
+		var both task.Group
 		both.Go(func() { runStage(notificationStage, func() outcome { return t.notify(ctx, id.String()) }) })
 		both.Go(func() { runStage(parentStage, func() outcome { return t.forward(ctx, status.Parent) }) })
 		both.Wait()
