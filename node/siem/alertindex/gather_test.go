@@ -15,7 +15,7 @@ func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		m := New(l, s, "440106/n1", time.Hour, slog.New(slog.DiscardHandler))
+		m := New(l, s, "440106/n1", slog.New(slog.DiscardHandler))
 		go m.Run(ctx)
 		expect := func(when string, rows int) {
 			t.Helper()

@@ -38,9 +38,9 @@ const (
 // a second. A records.Position therefore holds two positions, one for each journal, and both start at 1.
 type Ledger interface {
 	// Numbered fills b with up to limit alerts, starting at from, and gives each a sequence number that encodes its
-	// position. end reports whether the end of the ledger was reached.
+	// position. It leaves out those that arrived before oldest. end reports whether the end of the ledger was reached.
 	Numbered(
-		ctx context.Context, from records.Position, b *event.Batch, limit int,
+		ctx context.Context, from records.Position, oldest time.Time, b *event.Batch, limit int,
 	) (next records.Position, end bool, err error)
 	EndPosition() (records.Position, error)
 	Watch() <-chan struct{}
@@ -53,6 +53,7 @@ type Store interface {
 	Query(ctx context.Context, c event.Class, q victorialogs.Query, show func(victorialogs.Row) error) error
 	Flush(ctx context.Context, c event.Class) error
 	Generation(c event.Class) uint64
+	Retention(c event.Class) time.Duration
 }
 
 // Mirror copies alerts from the ledger to the event store.
@@ -60,12 +61,11 @@ type Mirror struct {
 	// Clock decides which alerts are too old for the store. Set it before Run.
 	Clock *clockguard.Guard
 
-	ledger    Ledger
-	store     Store
-	node      string        // this node's name as "site/node"; only the store's rows with this name are considered
-	retention time.Duration // alerts older than this are not resent, because the store would not keep them
-	log       *slog.Logger
-	flushNow  chan struct{} // signalled by IsUpToDate to skip batchDelay
+	ledger   Ledger
+	store    Store
+	node     string // this node's name as "site/node"; only the store's rows with this name are considered
+	log      *slog.Logger
+	flushNow chan struct{} // signalled by IsUpToDate to skip batchDelay
 
 	rechecksRequested atomic.Uint64 // calls of Recheck
 	rechecksDone      atomic.Uint64 // how many of those rechecks have completed
@@ -78,15 +78,14 @@ type Mirror struct {
 }
 
 // New returns a mirror of the ledger in the store of a node.
-func New(from Ledger, to Store, node string, retention time.Duration, log *slog.Logger) *Mirror {
+func New(from Ledger, to Store, node string, log *slog.Logger) *Mirror {
 	return &Mirror{
-		ledger:    from,
-		store:     to,
-		node:      node,
-		retention: retention,
-		log:       log,
-		flushNow:  make(chan struct{}, 1),
-		advanced:  make(chan struct{}),
+		ledger:   from,
+		store:    to,
+		node:     node,
+		log:      log,
+		flushNow: make(chan struct{}, 1),
+		advanced: make(chan struct{}),
 	}
 }
 
@@ -124,7 +123,7 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	for m.store.Generation(event.ClassAlert) == generation && m.rechecksRequested.Load() == rechecks &&
 		ctx.Err() == nil {
 		ledgerChanged := m.ledger.Watch()
-		next, atEnd, err := m.ledger.Numbered(ctx, from, &b, batchAlerts)
+		next, atEnd, err := m.ledger.Numbered(ctx, from, m.findOldestAccepted(), &b, batchAlerts)
 		if err != nil {
 			return err
 		}
@@ -149,6 +148,14 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 		}
 	}
 	return nil
+}
+
+// findOldestAccepted returns the time from which the store keeps an alert under its own date.
+func (m *Mirror) findOldestAccepted() time.Time {
+	// The store refuses the last day of its retention, and reads the clock a little later.
+	const margin = 24*time.Hour + time.Minute
+	now := timeutil.Earlier(time.Now(), m.Clock.Now())
+	return now.Add(margin - m.store.Retention(event.ClassAlert))
 }
 
 // Recheck compares every alert of the ledger with the store, and returns once the missing alerts are inserted. Call it
@@ -223,7 +230,7 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 	return from, storedUpTo, err
 }
 
-// findMissing fills missing with the alerts of b that the store lacks, except those older than the retention period.
+// findMissing fills missing with the alerts of b that the store lacks.
 func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error {
 	missing.Reset()
 	var e event.Event
@@ -244,10 +251,9 @@ func (m *Mirror) findMissing(ctx context.Context, b, missing *event.Batch) error
 	if err := m.findStored(ctx, others, time.Time{}, time.Time{}, inStore); err != nil {
 		return err
 	}
-	oldest := m.Clock.Now().Add(-m.retention).UnixNano()
 	for i := range b.Len() {
 		b.Event(i, &e)
-		if !inStore[ids[i]] && max(e.Time, e.Ingest) > oldest {
+		if !inStore[ids[i]] {
 			missing.Add(&e)
 		}
 	}

@@ -45,7 +45,7 @@ func (l *ledger) Watch() <-chan struct{} {
 }
 
 func (l *ledger) Numbered(
-	_ context.Context, from records.Position, b *event.Batch, most int,
+	_ context.Context, from records.Position, _ time.Time, b *event.Batch, most int,
 ) (records.Position, bool, error) {
 	ends, _ := l.EndPosition()
 	b.Reset()
@@ -81,6 +81,8 @@ func (s *store) Generation(event.Class) uint64 {
 	defer s.mu.Unlock()
 	return s.life
 }
+
+func (s *store) Retention(event.Class) time.Duration { return victorialogs.RetentionMin }
 
 func (s *store) Flush(context.Context, event.Class) error { return nil }
 
@@ -129,7 +131,7 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
 		l.grow(1500)
 		ctx, cancel := context.WithCancel(t.Context())
-		m := New(l, s, "440106/n1", 184*24*time.Hour, slog.New(slog.DiscardHandler))
+		m := New(l, s, "440106/n1", slog.New(slog.DiscardHandler))
 		ended := make(chan error, 1)
 		go func() { ended <- m.Run(ctx) }()
 		check := func(when string) {

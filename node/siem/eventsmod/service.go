@@ -74,7 +74,7 @@ func (m *Module) openEvents() (err error) {
 	m.Index = &AlertIndex{storageNodes: m.nodes}
 	m.Rollup = alertindex.NewRollup(m.Store, cfg.Node)
 	for _, store := range copies {
-		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, m.Store.Retention(event.ClassAlert), log)
+		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, log)
 		copyIndex.Clock = m.Clock
 		m.Index.copiers = append(m.Index.copiers, copyIndex)
 	}

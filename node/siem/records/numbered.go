@@ -2,6 +2,7 @@ package records
 
 import (
 	"context"
+	"time"
 
 	"fengsui/capture/event"
 	"fengsui/cascade/journal"
@@ -25,19 +26,25 @@ func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 // Numbered fills b with up to limit alerts of all sites, as events, starting at from. An event's sequence number
 // identifies the alert in this ledger: it is twice the position in its journal, plus one for the less urgent journal.
 // end reports whether the end of the journals was reached.
+//
+// The event store accepts no time before oldest, and would date such an alert today. So the alerts that arrived before
+// then are left out, and those that were only detected before then get the time of their arrival.
 func (r *Reader) Numbered(
-	ctx context.Context, from Position, b *event.Batch, limit int,
+	ctx context.Context, from Position, oldest time.Time, b *event.Batch, limit int,
 ) (next Position, end bool, err error) {
 	b.Reset()
 	// The walk reads both journals forward. An entry is a batch of records, and each record holds one alert.
 	w := r.walk(cursor(from), false /* back */)
 	var e event.Event
-	acceptAll := func(*journal.Entry) bool { return true }
-	end, err = w.each(ctx, acceptAll, func(entry *journal.Entry, _ uint64, rec *journal.Record) error {
+	isRetained := func(entry *journal.Entry) bool { return time.Unix(0, entry.Received).After(oldest) }
+	end, err = w.each(ctx, isRetained, func(entry *journal.Entry, _ uint64, rec *journal.Record) error {
 		// An empty matcher accepts every alert.
 		if a := r.decodeMatching(matcher{}, entry, rec); a != nil {
 			alertcodec.FillEvent(&e, a, entry.Origin.String(), entry.Class, rec.ID[:])
 			e.Sequence = w.alertNumber(entry)
+			if time.Unix(0, e.Ingest).Before(oldest) {
+				e.Ingest = entry.Received
+			}
 			b.Add(&e)
 		}
 		if b.Len() >= limit {

@@ -47,7 +47,7 @@ func newBusyCounty(t *testing.T, start time.Time, change func(*event.Event) (kee
 	}
 	s := &Site{Records: newLedgerWith(t, county, alerts), Store: runStore(t, node), Node: node, Mirror: completeMirror{}}
 	var all, kept event.Batch
-	_, _, err := s.Records.Numbered(t.Context(), records.Position{1, 1}, &all, len(alerts))
+	_, _, err := s.Records.Numbered(t.Context(), records.Position{1, 1}, time.Time{}, &all, len(alerts))
 	must(t, err)
 	var e event.Event
 	for i := range all.Len() {
