@@ -14,14 +14,18 @@ const (
 	minFloodAlerts = 10_000 // within floodWindow
 )
 
-// StreamProgress counts the records of one stream.
-type StreamProgress struct{ Produced, Pending uint64 }
+// JournalProgress says how far the journal of one class of records has been delivered.
+type JournalProgress struct {
+	// The parent has every record before the position Delivered, and the next record gets the position End.
+	Delivered, End uint64
+	Pending        uint64 // records that wait
+}
 
-// BacklogWatch notices records that wait too long for the parent. It follows each stream by itself, because urgent
+// BacklogWatch notices records that wait too long for the parent. It follows each journal by itself, because urgent
 // records may flow while others are held up. The zero value is ready to use. It is safe for concurrent use.
 type BacklogWatch struct {
 	mu sync.Mutex
-	// awaited holds, for each stream with a backlog, a count of produced records that the parent has not reached yet.
+	// awaited holds, for each journal with a backlog, a position that the parent has not reached yet.
 	awaited map[string]datedCount
 }
 
@@ -30,23 +34,23 @@ type datedCount struct {
 	count uint64
 }
 
-// Check takes the streams that should be flowing, by name. Any other stream is forgotten.
-func (w *BacklogWatch) Check(now time.Time, streams map[string]StreamProgress) []telemetry.Problem {
+// Check takes the journals that should be flowing, by name. Any other journal is forgotten.
+func (w *BacklogWatch) Check(now time.Time, journals map[string]JournalProgress) []telemetry.Problem {
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	awaited := map[string]datedCount{}
 	var pending uint64
 	var longestWait time.Duration
-	for name, s := range streams {
-		if s.Pending == 0 {
+	for name, j := range journals {
+		if j.Pending == 0 {
 			continue
 		}
 		target := w.awaited[name]
-		if s.Produced-s.Pending >= target.count {
-			target = datedCount{at: now, count: s.Produced}
+		if j.Delivered >= target.count {
+			target = datedCount{at: now, count: j.End}
 		}
 		awaited[name] = target
-		pending += s.Pending
+		pending += j.Pending
 		longestWait = max(longestWait, now.Sub(target.at))
 	}
 	w.awaited = awaited

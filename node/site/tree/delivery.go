@@ -4,10 +4,8 @@ import (
 	"context"
 	"time"
 
-	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
 	"fengsui/node/infra/telemetry"
-	"fengsui/node/site/sitehealth"
 )
 
 // checkDelivery reports a stalled backlog and a flood of alerts. Only the leader does, because another node may be
@@ -19,19 +17,12 @@ func (t *Tree) checkDelivery(context.Context) []telemetry.Problem {
 	}
 	// Records wait by design on a link of files, and on the direct route, which carries only urgent ones.
 	shouldFlow := t.Up.State().Connected && !t.SendsFiles() && t.selector.Current().Role != topology.Direct
-	progress := map[string]sitehealth.StreamProgress{}
-	var alerts uint64
-	streams, err := t.listStreams()
+	progress, alerts, err := t.readDeliveryProgress()
 	if err != nil {
 		return nil // an unreadable ledger is reported elsewhere
 	}
-	for _, s := range streams {
-		if shouldFlow && s.Pending() > 0 {
-			progress[s.Lane.String()] = sitehealth.StreamProgress{Produced: s.Produced(), Pending: s.Pending()}
-		}
-		if s.Origin == t.Site && (s.Class == wire.ClassAlert || s.Class == wire.ClassAlarm) {
-			alerts += s.Produced()
-		}
+	if !shouldFlow {
+		progress = nil
 	}
 	return append(t.health.backlog.Check(now, progress), t.health.flood.Check(now, alerts)...)
 }

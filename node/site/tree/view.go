@@ -16,6 +16,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/enrol"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/schema"
 )
 
@@ -365,11 +366,24 @@ func (t *Tree) childrenReported() (bool, error) {
 	return reported, err
 }
 
-func (t *Tree) listStreams() (streams []*journal.StreamState, err error) {
+// readDeliveryProgress returns the progress of each class of records, and how many alerts this site has ever raised.
+func (t *Tree) readDeliveryProgress() (progress map[string]sitehealth.JournalProgress, alerts uint64, err error) {
 	const allClasses = 0
+	progress = map[string]sitehealth.JournalProgress{}
 	err = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
-		streams, err = journal.Streams(b, allClasses)
+		streams, err := journal.Streams(b, allClasses)
+		for _, s := range streams {
+			class, err := journal.ClassOf(b, s.Class)
+			if err != nil {
+				return err
+			}
+			pending := progress[s.Class.Word()].Pending + s.Pending()
+			progress[s.Class.Word()] = sitehealth.JournalProgress{Delivered: class.Above, End: class.Next, Pending: pending}
+			if s.Origin == t.Site && (s.Class == wire.ClassAlert || s.Class == wire.ClassAlarm) {
+				alerts += s.Produced()
+			}
+		}
 		return err
 	})
-	return streams, err
+	return progress, alerts, err
 }
