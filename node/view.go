@@ -26,7 +26,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// recoveryCommands returns the ledger commands that revoke the site's other nodes and begin a new epoch. It also lists
+// recoveryCommands returns the ledger commands that begin a new epoch and revoke the site's other nodes. It also lists
 // the revoked nodes in r.Revoked. f is the site's replicated state.
 //
 // An epoch is a generation of the site's record numbering. With a new epoch, the parent never mistakes a new record for
@@ -42,6 +42,12 @@ func (r *RecoveryResult) recoveryCommands(
 		list = append(list, c)
 	}
 	err = f.View(func(tx *bbolt.Tx) error {
+		// The epoch comes first. An audit record in the old one would fork a stream that went on after the backup.
+		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
+		if err != nil {
+			return err
+		}
+		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
 		// The register is the table of the site's enrolled nodes and child sites.
 		nodes, err := register.Members(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode)
 		if err != nil {
@@ -59,10 +65,7 @@ func (r *RecoveryResult) recoveryCommands(
 			add(register.KindDecide, body)
 			r.Revoked = append(r.Revoked, m.Node)
 		}
-		// Own returns the state of the site's own journal, of which only the current epoch is needed.
-		_, epoch, _, err := journal.Own(tx.Bucket([]byte(schema.TableJournal)))
-		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
-		return err
+		return nil
 	})
 	return list, err
 }

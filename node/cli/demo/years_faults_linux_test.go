@@ -110,4 +110,11 @@ func (y *yearsTest) loseDiskAndRestore(s *yearsSite) {
 	y.awaitLink(s)
 	y.awaitHealthDetail(s, "restore")
 	y.work()
+
+	// A forked stream would make every site above read its whole archive at each connection.
+	balance, err := y.city.Client().Balance(y.ctx)
+	if i := slices.IndexFunc(balance.Streams, func(b api.Balance) bool { return b.Branches > 1 }); i >= 0 {
+		err = fmt.Errorf("got %+v, want one branch", balance.Streams[i])
+	}
+	y.assert("a restore forks no stream", y.city, err)
 }
