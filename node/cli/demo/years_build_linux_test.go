@@ -37,6 +37,8 @@ func listSourceEdits() []sourceEdit {
 		{"node/auth/user/password.go", `salt, passes, kib, threads, verifierBytes`, "salt, passes, kib/100, threads, verifierBytes"},
 		// The daily totals get their part of the largest default. The other observations do not grow with the load.
 		{"node/soc/report/reportmod/totals.go", `m\.Limits\.Value\(limits\.Observations\)`, fmt.Sprint(4 << 30 / loadDivisor)},
+		// A node keeps two snapshots, which a real load gives it within days.
+		{"node/site/mesh/mesh.go", `cfg\.SnapshotBytes = `, fmt.Sprintf("cfg.SnapshotEntries = 8192 / %d; ${0}", loadDivisor)},
 		scaleConstant("cascade/acts/table.go", "quotaBytesMax"),
 		scaleConstant("node/siem/alertindex/rollup.go", "rollupCountersMax"),
 		scaleConstant("node/siem/blocking/admission.go", "maxOwnOrders"),

@@ -37,7 +37,7 @@ func (y *yearsTest) measureFootprint(s *yearsSite) {
 		}
 		return errors.Join(os.Remove(answer), os.Rename(answer+".pprof", s.Data+"-"+formatToday()+".pprof"))
 	})
-	// The Raft log takes years to reach its limit here, and then shrinks. So it is compared with that limit instead.
+	// The Raft log grows and shrinks by whole files, so it is compared with its limit instead.
 	var raftLogBytes int64
 	err := fs.WalkDir(os.DirFS(s.Data), ".", func(path string, entry fs.DirEntry, err error) error {
 		var stat syscall.Stat_t

@@ -1,6 +1,7 @@
 package mesh
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -122,13 +123,7 @@ func (m *Mesh) openCluster() (*cluster.Cluster, error) {
 		FreeBytesMin: uint64(m.Config.Limits.FreeBytes),
 		Logger:       m.Log.With("part", "raft"),
 	}
-	// Divide the log's disk budget: two thirds may accumulate before a snapshot, and one third is kept after it. Each
-	// file of the log takes at most a twelfth of the budget.
-	if size := uint64(m.Config.Limits.RaftLogBytes); size != 0 {
-		cfg.SnapshotBytes = size / 3 * 2
-		cfg.TrailingBytes = size / 3
-		cfg.SegmentBytes = min(size/12, 16<<20)
-	}
+	divideLogBudget(&cfg, uint64(cmp.Or(m.Config.Limits.RaftLogBytes, defaultRaftLogBytes)))
 	if m.opt.Raft != nil {
 		m.opt.Raft(&cfg)
 	}
@@ -372,4 +367,14 @@ func (m *Mesh) AppendOwn(ctx context.Context, batches [][]byte) ([]journal.Answe
 		return answers, nil // the caller proposes the remaining batches again
 	}
 	return nil, err
+}
+
+const defaultRaftLogBytes = 192 << 20
+
+// divideLogBudget lets the commands take three quarters of the log's disk. The rest is for their framing, and for the
+// first and the last file, which take their whole size however little of them is in use.
+func divideLogBudget(cfg *cluster.Config, budget uint64) {
+	cfg.SnapshotBytes = budget / 2
+	cfg.TrailingBytes = budget / 4
+	cfg.SegmentBytes = min(budget/12, 16<<20)
 }
