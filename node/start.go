@@ -145,7 +145,7 @@ func (n *Node) openMonitor() error {
 	n.registerJobMetrics()
 	n.Health.AddProblems(sitehealth.Jobs, n.checkJobs)
 	n.Health.AddProblems("parts", n.checkServices)
-	n.Health.Add("certificate", n.checkCertificate)
+	n.Health.AddProblems("certificate", n.checkCertificate)
 	n.Health.AddProblems("disk", n.checkDisk)
 	n.Health.AddProblems("limits", n.checkLimits)
 	n.Lifecycle.Add(lifecycle.Service{
@@ -349,14 +349,13 @@ func (n *Node) renewLoop(ctx context.Context) error {
 // certificateExpiryWarning is how long before its expiry an unrenewed certificate degrades the node's health.
 const certificateExpiryWarning = 20 * 24 * time.Hour
 
-func (n *Node) checkCertificate(context.Context) (telemetry.State, string) {
+func (n *Node) checkCertificate(context.Context) []telemetry.Problem {
 	left := time.Until(n.Cred.Certificate().NotAfter())
 	switch {
 	case left < 0:
-		return telemetry.Failing, "the node's certificate has ended: is the clock right?"
+		return sitehealth.CertificateEnded.Failing()
 	case left < certificateExpiryWarning:
-		return telemetry.Degraded, fmt.Sprintf("the node's certificate ends in %d days and was not renewed",
-			int(left.Hours()/24))
+		return sitehealth.CertificateEnds.Degraded(int(left.Hours() / 24))
 	}
-	return telemetry.OK, ""
+	return nil
 }

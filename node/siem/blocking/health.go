@@ -1,31 +1,32 @@
 package blocking
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 
+	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/site/policy"
+	"fengsui/node/site/sitehealth"
 )
 
 const warnPercent = 90
 
-// FindProblem says what this site wants and does not have in force, or which limit is near. It returns "" if all is well.
-func (s *Service) FindProblem() (string, error) {
+// FindProblem says what this site wants and does not have in force, or which limit is near. It returns nil if all is well.
+func (s *Service) FindProblem() ([]telemetry.Problem, error) {
 	method := s.Method()
 	if method == Machine || method == Device {
 		for _, list := range s.ListPartialLists() {
 			if skipped := s.ListSkipped(list); skipped.Refused > 0 {
-				return fmt.Sprintf("block list %s of %s is in force only in part: %v", list.Name, list.Issuer, skipped.Describe()), nil
+				return sitehealth.BlockListPartial.Degraded(list.Name, list.Issuer, skipped.Describe()), nil
 			}
 		}
 	}
 	a, err := s.ReadAccount()
 	if err != nil {
-		return "", err
+		return nil, err
 	}
 	var failed []blockstate.Effect
 	for _, o := range a.index.All {
@@ -36,7 +37,7 @@ func (s *Service) FindProblem() (string, error) {
 		}
 	}
 	if len(failed) > 0 {
-		return fmt.Sprintf("orders that are not in force: %d, such as that on %s: %v", len(failed), failed[0].Target, failed[0].Explain()), nil
+		return sitehealth.OrdersFailed.Degraded(len(failed), failed[0].Target, failed[0].Explain()), nil
 	}
 	return a.warnOfLimits()
 }
@@ -50,20 +51,20 @@ func appendFailed(failed []blockstate.Effect, a *Account, o *orders.Order) []blo
 	return failed
 }
 
-func (a *Account) warnOfLimits() (string, error) {
+func (a *Account) warnOfLimits() ([]telemetry.Problem, error) {
 	isNear := func(used, limit int) bool { return limit > 0 && used*100 >= limit*warnPercent }
 	if own := a.countOwn(); isNear(own, maxOwnOrders) {
-		return fmt.Sprintf("this site has given %d of at most %d orders: lift some, or issue a block list", own, maxOwnOrders), nil
+		return sitehealth.OrdersNearLimit.Degraded(own, maxOwnOrders), nil
 	}
 	site := a.service.cfg.Site
 	if used := len(a.collectTargets(site, blockstate.Isolate)); isNear(used, maxIsolations) {
-		return fmt.Sprintf("this site isolates %d of at most %d hosts: lift some orders", used, maxIsolations), nil
+		return sitehealth.IsolationsNearLimit.Degraded(used, maxIsolations), nil
 	}
 	slots, err := a.service.measureCapacity()
 	if used := len(a.collectTargets(site, blockstate.Block)) + slots.Taken; isNear(used, slots.Limit) {
-		return fmt.Sprintf("this site blocks %d of at most %d addresses: lift some orders, or shorten a block list", used, slots.Limit), nil
+		return sitehealth.BlocksNearLimit.Degraded(used, slots.Limit), nil
 	}
-	return "", err
+	return nil, err
 }
 
 // ListPartialLists returns the block lists of which this node skips entries.

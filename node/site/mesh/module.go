@@ -119,7 +119,7 @@ func (m *Mesh) open(h *module.Host) error {
 	m.RegisterCarrierMetrics()
 	m.Health.AddProblems("state machine", m.checkState)
 	// "lanes" is the health check's public name for the journal's streams.
-	m.Health.Add("lanes", m.checkHaltedStreams)
+	m.Health.AddProblems("lanes", m.checkHaltedStreams)
 	return nil
 }
 

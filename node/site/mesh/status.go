@@ -81,12 +81,11 @@ func (m *Mesh) LivePeers() (list []string) {
 
 // checkHaltedStreams is the health check for halted streams. A stream is the hash chain of one site's records of one
 // class. It is halted, and accepts no more records, if its content is disputed.
-func (m *Mesh) checkHaltedStreams(context.Context) (telemetry.State, string) {
+func (m *Mesh) checkHaltedStreams(context.Context) []telemetry.Problem {
 	if list := m.Halted(); len(list) > 0 {
-		return telemetry.Degraded, strings.Join(list, ", ") +
-			" halted: its records were changed on the way here (fengsui help ledger resume)"
+		return sitehealth.StreamsHalted.Degraded(strings.Join(list, ", "))
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 // checkState is the health check of the ledger, the site's replicated state machine. It reports the first problem that

@@ -26,10 +26,13 @@ func (c Code) Degraded(args ...any) []telemetry.Problem {
 // Failing returns a problem of a component that does not work.
 func (c Code) Failing(args ...any) []telemetry.Problem { return c.newProblem(telemetry.Failing, args) }
 
+// Sprint returns the English sentence of a problem.
+func (c Code) Sprint(args ...any) string { return fmt.Sprintf(formats[c], args...) }
+
 // newProblem returns a list of one, which a check can return as it is.
 func (c Code) newProblem(state telemetry.State, args []any) []telemetry.Problem {
 	return []telemetry.Problem{{
-		State: state, Code: string(c), Args: i18n.NewParsed(formats[c], args...).Params, Detail: fmt.Sprintf(formats[c], args...),
+		State: state, Code: string(c), Args: i18n.NewParsed(formats[c], args...).Params, Detail: c.Sprint(args...),
 	}}
 }
 

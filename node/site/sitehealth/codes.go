@@ -58,3 +58,24 @@ const (
 	alertFlood     Code = causeFlood
 	offlineBehind  Code = "offline.behind"
 )
+
+// These codes concern orders and policies.
+const (
+	BlockListPartial    Code = "orders.partial_list"
+	OrdersFailed        Code = "orders.failed"
+	OrdersNearLimit     Code = "orders.near_limit"
+	IsolationsNearLimit Code = "orders.isolations_near_limit"
+	BlocksNearLimit     Code = "orders.blocks_near_limit"
+	BlockListRefused    Code = "block lists.refused"
+	PoliciesNearLimit   Code = "policy table.near_limit"
+)
+
+// These codes concern streams, observations and a node's identity.
+const (
+	StreamsHalted         Code = "lanes.halted"
+	ObservationsNearLimit Code = "shelves.near_limit"
+	ObservationsRefused   Code = "shelves.refused"
+	TwoCopies             Code = "clones.running"
+	CertificateEnded      Code = "certificate.ended"
+	CertificateEnds       Code = "certificate.ends"
+)

@@ -60,4 +60,19 @@ var formats = map[Code]string{
 	DiskUnknown:        "the free disk space cannot be measured: %v",
 	LimitNearlyReached: "a limit is nearly reached (%v): %d of %d",
 	LimitExceeded:      "a limit was reached (%v, %d): %d items were evicted or refused",
+
+	BlockListPartial:    "block list %s of %s is in force only in part: %v",
+	OrdersFailed:        "orders that are not in force: %d, such as that on %s: %v",
+	OrdersNearLimit:     "this site has given %d of at most %d orders: lift some, or issue a block list",
+	IsolationsNearLimit: "this site isolates %d of at most %d hosts: lift some orders",
+	BlocksNearLimit:     "this site blocks %d of at most %d addresses: lift some orders, or shorten a block list",
+	BlockListRefused:    "block list %s of %s is refused: %s",
+	PoliciesNearLimit:   "this site holds %d policies, and takes no new names beyond %d",
+
+	StreamsHalted:         "%s halted: its records were changed on the way here (fengsui help ledger resume)",
+	ObservationsNearLimit: "the observation store uses %d of %d MB and refuses new items when it is full: raise %s",
+	ObservationsRefused:   "observations were left out: the shelf %s",
+	TwoCopies:             "two copies of %s are running: %s keeps the link, and %s does not",
+	CertificateEnded:      "the node's certificate has ended: is the clock right?",
+	CertificateEnds:       "the node's certificate ends in %d days and was not renewed",
 }

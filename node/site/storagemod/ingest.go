@@ -3,7 +3,6 @@ package storagemod
 import (
 	"context"
 	"errors"
-	"fmt"
 	"path/filepath"
 
 	"fengsui/cascade/wire"
@@ -11,6 +10,7 @@ import (
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/migrate"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/format"
 	"fengsui/node/storage/ingest"
 	"fengsui/node/storage/lwwstore"
@@ -103,21 +103,19 @@ func (m *Module) openObservations() (err error) {
 	m.Limits.WatchFixed(m.listFixedLimits)
 	m.Limits.Watch(limits.Observations, m.Observations.OwnUsage)
 	m.Limits.Watch(limits.ObservationsBelow, m.Observations.LowerSitesUsage)
-	m.Health.Add("shelves", m.checkObservations)
+	m.Health.AddProblems("shelves", m.checkObservations)
 	return nil
 }
 
-func (m *Module) checkObservations(context.Context) (telemetry.State, string) {
+func (m *Module) checkObservations(context.Context) []telemetry.Problem {
 	for _, id := range []limits.ID{limits.Observations, limits.ObservationsBelow} {
 		// Use returns a limit's current usage, with its Effective value.
 		if u := m.Limits.Use(id); limits.NearlyFull(u.Used, u.Effective) {
-			return telemetry.Degraded, fmt.Sprintf(
-				"the observation store uses %d of %d MB and refuses new items when it is full: raise %s", u.Used>>20,
-				u.Effective>>20, u.Key)
+			return sitehealth.ObservationsNearLimit.Degraded(u.Used>>20, u.Effective>>20, u.Key)
 		}
 	}
 	if what := m.Observations.LastRefusal(); what != "" {
-		return telemetry.Degraded, "observations were left out: the shelf " + what
+		return sitehealth.ObservationsRefused.Degraded(what)
 	}
-	return telemetry.OK, ""
+	return nil
 }

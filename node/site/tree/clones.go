@@ -18,7 +18,7 @@ func (t *Tree) openCloneGuard() {
 		IsAlive:             t.mesh.Alive,
 		ListLinkedElsewhere: t.listLinkedElsewhere,
 	})
-	t.Health.Add("clones", t.clones.Check)
+	t.Health.AddProblems("clones", t.clones.Check)
 }
 
 func (t *Tree) listLinkedElsewhere() (map[identity.Site]bool, error) {

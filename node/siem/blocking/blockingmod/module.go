@@ -148,8 +148,8 @@ func (m *Module) open(h *module.Host) error {
 	m.Gauge("fengsui_blocked", "Block list entries in force.",
 		func() uint64 { return uint64(m.policy.Applier.Summary().Sizes[policy.KindBlocklist]) })
 	m.Health.Add(sitehealth.Firewall, m.checkEnforcement)
-	m.Health.Add(sitehealth.BlockLists, m.checkBlockLists)
-	m.Health.Add(sitehealth.Orders, m.checkOrders)
+	m.Health.AddProblems(sitehealth.BlockLists, m.checkBlockLists)
+	m.Health.AddProblems(sitehealth.Orders, m.checkOrders)
 	return err
 }
 
@@ -191,12 +191,9 @@ func (m *Module) readPolicyStatus(issuer identity.Site, d orders.Document) api.P
 	return status
 }
 
-func (m *Module) checkOrders(context.Context) (telemetry.State, string) {
+func (m *Module) checkOrders(context.Context) []telemetry.Problem {
 	problem, _ := m.Service.FindProblem() // an unreadable ledger has its own check
-	if problem != "" {
-		return telemetry.Degraded, problem
-	}
-	return telemetry.OK, ""
+	return problem
 }
 
 func (m *Module) reapplyBlockLists() {
@@ -231,19 +228,18 @@ func (m *Module) checkEnforcement(context.Context) (telemetry.State, string) {
 // checkBlockLists reports a degraded state while a block list is refused. It ignores a harmless refusal: the firewall
 // itself cannot enforce, for example because enforcement is off, but no address needs to be blocked. A site that has
 // chosen not to block is healthy whatever lists there are.
-func (m *Module) checkBlockLists(context.Context) (telemetry.State, string) {
+func (m *Module) checkBlockLists(context.Context) []telemetry.Problem {
 	if m.Service.Method() == blocking.None {
-		return telemetry.OK, ""
+		return nil
 	}
 	for _, verdict := range m.policy.Applier.Summary().Verdicts {
 		// The refusal comes from the firewall if its reason equals the enforcer's.
 		if verdict.Kind == policy.KindBlocklist && !verdict.Applied &&
 			(m.Service.CountWanted() > 0 || verdict.Reason != m.Service.Status().Reason) {
-			return telemetry.Degraded, fmt.Sprintf("block list %s of %s is refused: %s", verdict.Name, verdict.Issuer,
-				verdict.Reason)
+			return sitehealth.BlockListRefused.Degraded(verdict.Name, verdict.Issuer, verdict.Reason)
 		}
 	}
-	return telemetry.OK, ""
+	return nil
 }
 
 // gapAlert builds the alert for a gap. gap.Until is zero while the blocks have not been restored. The alert comes from

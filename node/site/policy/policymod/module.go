@@ -153,7 +153,7 @@ func (m *Module) ready() error {
 	m.Health.Add(sitehealth.Policies, func(context.Context) (telemetry.State, string) {
 		return rollout.CheckVerdicts(m.Applier.Summary().Verdicts, m.tree.RejectedPolicies.List())
 	})
-	m.Health.Add(sitehealth.PolicyTable, m.rollouts.CheckTable)
+	m.Health.AddProblems(sitehealth.PolicyTable, m.rollouts.CheckTable)
 	// The roll-outs must stop before the links to other sites close. They would otherwise mistake the closed links for
 	// failing sites. The reconciler ("documents") must keep the detection rules in force until the last packet is
 	// inspected.

@@ -25,6 +25,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/docstore"
 )
 
@@ -258,10 +259,6 @@ func (g *Guard) enforceHold(ctx context.Context, h hold) error {
 	return err
 }
 
-func describeCopies(name, holderAddr, copyAddr string) string {
-	return fmt.Sprintf("two copies of %s are running: %s keeps the link, and %s does not", name, holderAddr, copyAddr)
-}
-
 func (g *Guard) raiseAlert(name, holderAddr, copyAddr string) {
 	title := fmt.Sprintf("%s 有两份副本同时运行：%s 保持连接，%s 被断开", name, holderAddr, copyAddr)
 	g.cfg.Raise(&alert.Alert{
@@ -270,20 +267,20 @@ func (g *Guard) raiseAlert(name, holderAddr, copyAddr string) {
 		Class:    "Two running copies",
 		Severity: 2,
 		Entity:   "site:" + name,
-		Msg:      describeCopies(name, holderAddr, copyAddr),
+		Msg:      sitehealth.TwoCopies.Sprint(name, holderAddr, copyAddr),
 		Metadata: map[string][]string{"title_zh": {title}},
 	})
 }
 
 // Check is degraded while this node refuses a copy.
-func (g *Guard) Check(context.Context) (telemetry.State, string) {
+func (g *Guard) Check(context.Context) []telemetry.Problem {
 	holds, _ := g.holds.All() // An unreadable ledger is reported elsewhere.
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, code := range slices.Sorted(maps.Keys(holds)) {
 		if refused := g.refusals[identity.Site(code)]; time.Since(refused.at) < quietPeriod {
-			return telemetry.Degraded, describeCopies(code, holds[code].Addr, refused.addr)
+			return sitehealth.TwoCopies.Degraded(code, holds[code].Addr, refused.addr)
 		}
 	}
-	return telemetry.OK, ""
+	return nil
 }
