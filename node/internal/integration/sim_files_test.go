@@ -171,7 +171,9 @@ func (l *fileLink) checkMissing() api.FileLink {
 			shown += int(sure(ferry.ParseRanges(ranges)).Count())
 		}
 	}
-	if lacking := len(l.expect[site]) - len(sure(l.parent.alerts(site))); shown != lacking {
+	// Reading comes first, because it adds the alert about a roll-back to those that are expected.
+	arrived := sure(l.parent.alerts(site))
+	if lacking := len(l.expect[site]) - len(arrived); shown != lacking {
 		l.t.Errorf("the parent lacks %d alerts, and shows %d as missing: %+v", lacking, shown, link)
 	}
 	return link
