@@ -45,6 +45,10 @@ func TestACountyOutlivesItsCityWithoutPreparation(t *testing.T) {
 		d.province.shows("440106", "direct", func(s api.TopologySite) bool { return s.Role == topology.Direct })
 		d.province.wantOutput("response block", "203.0.113.9 --site 440106 --reason notice")
 		d.county.awaitBlocks("203.0.113.9")
+		if got := fmt.Sprint(d.province.runCommand("report stats", "day --json", "")); strings.Contains(got, `"scope":"440106"`) {
+			s.t.Errorf("got the county as a region of its own, want it within its city: %s", got)
+		}
+		d.province.wantOutput("report stats", "day --json", `"scope":"440100"`)
 
 		d.home.on()
 		d.below(d.home)

@@ -2,6 +2,7 @@ package casesmod
 
 import (
 	"context"
+	"slices"
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -17,7 +18,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// Sites lists this site and the sites below it.
+// Sites lists this site and the sites below it. A site on a backup or direct route stays below its own parent.
 func (m *Module) Sites() (list []stats.Site, _ error) {
 	subtree, err := m.tree.Subtree()
 	for _, s := range subtree.GetSites() {
@@ -26,6 +27,12 @@ func (m *Module) Sites() (list []stats.Site, _ error) {
 			Parent: identity.Site(s.GetParent()),
 			Name:   s.GetName(),
 		})
+	}
+	for i, s := range list {
+		assigned := m.Lineage.Document().Place(s.Code).Parent
+		if slices.ContainsFunc(list, func(other stats.Site) bool { return other.Code == assigned }) {
+			list[i].Parent = assigned
+		}
 	}
 	return list, err
 }
