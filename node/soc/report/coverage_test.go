@@ -127,3 +127,14 @@ func TestAReportSaysWhenAttackersAreNoLongerKept(t *testing.T) {
 			"天河区 1999-12-05 的告警组和攻击源超出保存上限", "无法统计攻击源", "合并前共 1 条")
 	})
 }
+
+func TestACheckNamesAPartOfADayWhoseAlertsHaveExpired(t *testing.T) {
+	inTree(t, func(t *testing.T, s, _ *site) {
+		useEmptyTotals(s).RecordRunning(findDayOfDecember(1), time.Now(), city, county, silent)
+		v := must(s.Begin(t.Context(), staff("chen"), "2000-01"))
+		s.RetentionDays = func() int { return 0 }
+		if got := must(s.Check(t.Context(), v.ID)).Gaps; len(got) != 1 || got[0].Reason != stats.GapLost {
+			t.Errorf("the check names the gaps %+v, want the expired day", got)
+		}
+	})
+}

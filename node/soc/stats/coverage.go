@@ -145,6 +145,9 @@ func (t *tally) listReasons(site identity.Site, first, end daily.Day, losses []d
 			reasons[day-first] = GapCounting
 		case !facts.hasDetections && !wasMonitoring[day-first]:
 			reasons[day-first] = GapUnmonitored
+		// A day that is cut short is counted from its alerts, which expire before the totals do.
+		case day == daily.DayOf(t.Until) && day.Start().Before(t.RetentionStart()):
+			reasons[day-first] = GapLost
 		case facts.lacksGroups:
 			reasons[day-first] = GapGroups
 		}

@@ -325,7 +325,11 @@ func describeGap(f *command.Flags, gap *stats.Gap) string {
 		stats.GapCounting:    f.T("groups and attackers are still being counted"),
 		stats.GapGroups:      f.T("groups and attackers exceed what is kept"),
 	}
-	return strings.TrimSpace(gap.From + "_" + gap.To + "  " + reasons[gap.Reason] + "  " + strings.Join(gap.Sites, ", "))
+	days := gap.From
+	if gap.To != gap.From {
+		days += "_" + gap.To
+	}
+	return strings.TrimSpace(days + "  " + reasons[gap.Reason] + "  " + strings.Join(gap.Sites, ", "))
 }
 
 func reportPrintCommand() command.Command {
