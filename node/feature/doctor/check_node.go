@@ -34,11 +34,16 @@ func checkDisk(f *facts) finding {
 		return c.unknown("无法读取 %s 所在的卷", "the volume of %s cannot be read", f.dataDir).withAdvice("用 df 查看",
 			"look with df")
 	}
-	return c.metIf(usedPercent < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB",
+	c = c.metIf(usedPercent < diskPercentMax && f.free >= diskFreeMin, "已用 %.0f%%，剩余 %.1f GB",
 		"%.0f%% used, %.1f GB free",
 		usedPercent, float64(f.free)/(1<<30)).
 		withAdvice("扩容，或调低 store.quota、history.quota、evidence.bytes",
 			"enlarge the volume, or lower store.quota, history.quota and evidence.bytes")
+	if c.State != api.Met {
+		return c
+	}
+	// A volume with free bytes may still have no inodes.
+	return checkWarnings(c)(f)
 }
 
 func checkNTP(f *facts) finding {

@@ -270,3 +270,13 @@ func FuzzVerify(f *testing.F) {
 		}
 	})
 }
+
+func TestADiskWithoutInodesIsNotFine(t *testing.T) {
+	f := &facts{}
+	f.free = 100 << 30
+	problems := []api.HealthCode{{Code: string(sitehealth.DiskWithoutInodes)}}
+	f.Health.Checks = []api.HealthCheck{{Name: "disk", Status: "failing", Detail: "no inodes", Problems: problems}}
+	if got := checkDisk(f); got.State == api.Met || got.Evidence.EN != "no inodes" {
+		t.Errorf("checkDisk = %+v, want the lack of inodes", got)
+	}
+}
