@@ -120,6 +120,13 @@ func (s *session) printer() i18n.Printer {
 // Printer returns a printer for the user's language, or for English if the output is machine-readable.
 func (e Env) Printer() i18n.Printer { return e.session.printer() }
 
+// TranslateAs makes a command use the translations of another noun, whose output it shares.
+func (e Env) TranslateAs(noun string) {
+	if e.session != nil {
+		e.session.noun = noun
+	}
+}
+
 // Lang returns the code of the output language, "zh" or "en", in the form that api.Wording.In takes.
 func (e Env) Lang() string { return string(e.Printer().Language) }
 

@@ -42,8 +42,8 @@ var remedies = map[string]api.Wording{
 		EN: "free or enlarge the data volume, or shorten the retention",
 	},
 	causeOldBackup: {
-		ZH: "在该站点设置 backup.dir 和 backup.every，再执行 fengsui node backup",
-		EN: "set backup.dir and backup.every there, and run fengsui node backup",
+		ZH: "在该站点设置 backup.dir 和 backup.every，再执行 fengsui node backup；经其同意，也可用 fengsui site configure 设置",
+		EN: "set backup.dir and backup.every there, and run fengsui node backup; with its consent, fengsui site configure sets them",
 	},
 	causeOldRules: {
 		ZH: "在顶级站点执行 fengsui updates enable；单向链路的站点用 fengsui updates import 导入离线包",

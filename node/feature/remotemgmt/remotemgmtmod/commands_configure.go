@@ -63,6 +63,7 @@ except for retention, so that it deletes no data.
 			checkOnly := f.Bool("check", false, "only ask the sites whether they would accept it")
 			timeout := f.Duration("timeout", defaultWait, "how long to wait")
 			return func(ctx context.Context, c *api.Client) error {
+				f.Env.TranslateAs("policy")
 				r.Name = f.Args[0]
 				if len(r.Targets)+len(r.Terms.Tiers)+len(r.Terms.Labels) == 0 {
 					return command.Usagef("want %s", "--site, --tier or --label")
