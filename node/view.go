@@ -35,9 +35,9 @@ func (r *RecoveryResult) recoveryCommands(
 	cfg *config.Config, f *fsm.FSM, reason string,
 ) (list []ledger.Command, err error) {
 	now := time.Now()
-	add := func(kind uint16, body []byte) {
+	add := func(kind uint16, at time.Time, body []byte) {
 		// Version is the version of the body's layout.
-		c := ledger.Command{Kind: kind, Version: 1, At: now, Body: body}
+		c := ledger.Command{Kind: kind, Version: 1, At: at, Body: body}
 		_, _ = rand.Read(c.ID[:]) // never fails
 		list = append(list, c)
 	}
@@ -47,7 +47,8 @@ func (r *RecoveryResult) recoveryCommands(
 		if err != nil {
 			return err
 		}
-		add(journal.KindNewEpoch, journal.NewEpochBody(r.Site, epoch))
+		// An epoch is numbered by its second, and the lost node may have begun one in this second.
+		add(journal.KindNewEpoch, now.Add(time.Second), journal.NewEpochBody(r.Site, epoch))
 		// The register is the table of the site's enrolled nodes and child sites.
 		nodes, err := register.Members(tx.Bucket([]byte(schema.TableRegister)), wire.PurposeNode)
 		if err != nil {
@@ -62,7 +63,7 @@ func (r *RecoveryResult) recoveryCommands(
 				return err
 			}
 			// KindDecide is the command that approves, rejects or, as here, revokes a member.
-			add(register.KindDecide, body)
+			add(register.KindDecide, now, body)
 			r.Revoked = append(r.Revoked, m.Node)
 		}
 		return nil

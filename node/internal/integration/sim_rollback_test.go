@@ -411,3 +411,23 @@ func TestLostDecisionsComeBackThroughFiles(t *testing.T) {
 		}
 	}
 }
+
+// An epoch is numbered by its second, and a site's first one begins with its first record.
+func TestARestoreInTheSecondOfTheFirstRecordIsNoRollBack(t *testing.T) {
+	bubble(t, func(s *sim) {
+		city := s.add("440100", "n1", "")
+		county := city.child("440106")
+		backup := county.backupNow("")
+		s.pass(time.Until(time.Now().Truncate(time.Second).Add(time.Second)))
+		county.detect(1)
+		s.until("the first alert at the city", func() error { return city.holds("440106") })
+
+		county.backupRestore(backup)
+		county.ready()
+		county.detect(1)
+		s.pass(10 * time.Second)
+		if err := city.holds("440106"); err != nil {
+			s.t.Error(err)
+		}
+	})
+}
