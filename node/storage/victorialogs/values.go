@@ -44,7 +44,7 @@ func (s *Store) ListValues(
 	ctx context.Context, c event.Class, q Query, field string, k int, rarest bool,
 ) (ValueList, error) {
 	list, err := s.rankValues(ctx, c, q, field, k, rarest)
-	if refusal, ok := errors.AsType[*QueryError](err); ok && strings.Contains(refusal.Text, "since it requires more than") {
+	if IsOutOfMemory(err) {
 		return s.ListSampledValues(ctx, c, q, field, k, rarest)
 	}
 	return list, err
@@ -111,4 +111,10 @@ func (s *Store) rankValues(
 		return nil
 	})
 	return list, err
+}
+
+// IsOutOfMemory reports whether the engine has refused a query for the memory that it needs. The engine has no code for that.
+func IsOutOfMemory(err error) bool {
+	refusal, ok := errors.AsType[*QueryError](err)
+	return ok && strings.Contains(refusal.Text, "since it requires more than")
 }

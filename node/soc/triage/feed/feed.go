@@ -18,7 +18,6 @@ import (
 	"fengsui/capture/zone"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
@@ -83,25 +82,18 @@ func (f *Feed) Stored(
 		query += ") "
 	}
 	query += formatConditions(query, &selection)
-	// No group spans two days, so the days are read in portions, the newest first, until there are enough groups. The
-	// portions grow, so that a quiet site needs few queries.
-	const day = 24 * time.Hour
-	for span := day; limit > 0 && to.After(from); span = min(2*span, 366*day) {
-		start := timeutil.Later(from, to.Add(-span))
+	return readInPortions(from, to, limit, func(start, end time.Time, limit int) (count int, err error) {
 		portion := victorialogs.Query{
 			Query: query + fmt.Sprintf(groupingQuery, triage.DayOffset, event.AlertEntity, limit),
 			Start: start,
-			End:   to,
+			End:   end,
 		}
-		if err := f.queryGroups(ctx, portion, func(g *triage.Group) {
-			limit--
+		err = f.queryGroups(ctx, portion, func(g *triage.Group) {
+			count++
 			emit(g)
-		}); err != nil {
-			return err
-		}
-		to = start
-	}
-	return nil
+		})
+		return count, err
+	})
 }
 
 // formatConditions returns filters that drop only whole groups, so that the counts of the others stay right. base
