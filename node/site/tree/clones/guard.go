@@ -72,8 +72,9 @@ type session struct {
 type succession struct{ previousID, currentID, currentAddr string }
 
 type refusal struct {
-	addr string
-	at   time.Time
+	addr        string
+	holder      string // the process that kept the link
+	firstAt, at time.Time
 }
 
 // Guard watches the processes that connect to one node.
@@ -114,7 +115,7 @@ func (g *Guard) Accepts(p link.Process) bool {
 	defer g.mu.Unlock()
 	if h := cmp.Or(holds[site.String()], g.claims[site]); h != nil {
 		if h.Process != p.ID {
-			g.refusals[site] = refusal{addr: p.Addr, at: time.Now()}
+			g.noteRefusal(p, h)
 		}
 		return h.Process == p.ID
 	}
@@ -136,6 +137,16 @@ func (g *Guard) Accepts(p link.Process) bool {
 		g.raiseAlert(site.String()+"/"+p.Peer.Node, last.currentAddr, p.Addr)
 	}
 	return true
+}
+
+func (g *Guard) noteRefusal(p link.Process, h *hold) {
+	r := g.refusals[p.Peer.Site]
+	if r.holder != h.Process || time.Since(r.at) > quietPeriod {
+		r = refusal{holder: h.Process, firstAt: time.Now()}
+	}
+	r.addr = p.Addr
+	r.at = time.Now()
+	g.refusals[p.Peer.Site] = r
 }
 
 func (g *Guard) claimLink(p link.Process) {
@@ -248,7 +259,9 @@ func (g *Guard) enforceHold(ctx context.Context, h hold) error {
 		s.hangUp()
 	}
 	isStillRefused := refused.at.After(h.Changed) && time.Since(refused.at) < quietPeriod
-	if !isStillRefused || !isFirstRefusal && age < renewalAge {
+	// A holder that has restarted is refused too, until its dead session ends.
+	hasHolderSurvived := time.Since(refused.firstAt) > overlapLimit
+	if !isStillRefused || !hasHolderSurvived || !isFirstRefusal && age < renewalAge {
 		return nil
 	}
 	h.CopyAddr = refused.addr
@@ -278,7 +291,7 @@ func (g *Guard) Check(context.Context) []telemetry.Problem {
 	g.mu.Lock()
 	defer g.mu.Unlock()
 	for _, code := range slices.Sorted(maps.Keys(holds)) {
-		if refused := g.refusals[identity.Site(code)]; time.Since(refused.at) < quietPeriod {
+		if refused := g.refusals[identity.Site(code)]; holds[code].CopyAddr != "" && time.Since(refused.at) < quietPeriod {
 			return sitehealth.TwoCopies.Degraded(code, holds[code].Addr, refused.addr)
 		}
 	}
