@@ -243,6 +243,8 @@ func BenchmarkAgedProvince(b *testing.B) {
 		incidents: 200 * percent,
 	})
 	if *provinceOnlyReport {
+		// A province that was kept has only just started, and has yet to check its daily totals.
+		p.awaitCounts()
 		p.timeReport()
 		return
 	}
