@@ -41,6 +41,18 @@ func (s *Service) listOwnPolicies() ([]*wire.StoredDocument, error) {
 	}), err
 }
 
+// findLastSigning returns the time of the site's newest policy. Exempt policies do not count: they skip the gate, so
+// they may be signed before the downtime is known.
+func (s *Service) findLastSigning() (created int64, _ error) {
+	own, err := s.listOwnPolicies()
+	for _, d := range own {
+		if !s.cfg.IsExempt(issue.KeyOf(d.GetHeader())) {
+			created = max(created, d.GetHeader().GetCreated())
+		}
+	}
+	return created, err
+}
+
 // loadLastDowntime returns the downtime before this start. The first call comes before anything is signed or taken back.
 func (s *Service) loadLastDowntime() (downtime, error) {
 	s.mu.Lock()
@@ -48,17 +60,13 @@ func (s *Service) loadLastDowntime() (downtime, error) {
 	if !s.readyAt.IsZero() {
 		return s.lastDowntime, nil
 	}
-	last := downtime{Until: s.cfg.Started.UnixNano()}
-	own, err := s.listOwnPolicies()
+	signed, err := s.findLastSigning()
 	if err != nil {
-		return last, err
+		return downtime{}, err
 	}
-	for _, d := range own {
-		last.From = max(last.From, d.GetHeader().GetCreated())
-	}
-	s.lastDowntime = last
+	s.lastDowntime = downtime{From: signed, Until: s.cfg.Started.UnixNano()}
 	s.readyAt = time.Now()
-	return last, nil
+	return s.lastDowntime, nil
 }
 
 // awaitLastDowntime is like loadLastDowntime, but first lets a node that has just started catch up with its site.
@@ -88,9 +96,8 @@ func (s *Service) saveLastDowntime(ctx context.Context) (isSaved bool, err error
 	if err != nil {
 		return false, err
 	}
-	own, err := s.listOwnPolicies()
-	isLater := func(d *wire.StoredDocument) bool { return d.GetHeader().GetCreated() > last.From }
-	if err != nil || !slices.ContainsFunc(own, isLater) {
+	signed, err := s.findLastSigning()
+	if err != nil || signed <= last.From {
 		return false, err
 	}
 	children, err := s.cfg.Children()

@@ -251,3 +251,21 @@ func TestAVersionThatCannotComeBackIsReported(t *testing.T) {
 	h.sign("a")
 	wantProblem("the lost version 3, held by 440100")
 }
+
+func TestAnExemptPolicySignedAtTheStartHidesNoLostVersion(t *testing.T) {
+	signer := newAuthority()
+	lost := startHistory(t, signer, "blocklist").sign("a")
+	after := startHistory(t, signer, "blocklist")
+	after.cfg.IsExempt = func(key issue.Key) bool { return key.Name == "exempt" }
+	exempt := after
+	exempt.key.Name = "exempt"
+	exempt.sign("x")
+	must(after.loadLastDowntime())
+	// The lost version's number leaves the history, so only its time shows that it is lost.
+	for range 20 {
+		after.sign("b")
+	}
+	if !must(after.Wants(t.Context(), issue.VersionOf(lost))) {
+		t.Error("Wants(the lost version) = false, want true")
+	}
+}
