@@ -95,8 +95,9 @@ func (c *Config) Check() string {
 	return ""
 }
 
-// open reads the password file and opens the database. The connection is made on first use.
-func (c *Config) open(zone *time.Location) (*sql.DB, error) {
+// open reads the password file and opens the database. The connection is made on first use. Every driver labels a time
+// without a zone as UTC, so the read position does not depend on the input's zone.
+func (c *Config) open() (*sql.DB, error) {
 	password := ""
 	if c.Password != "" {
 		text, err := os.ReadFile(c.Password)
@@ -105,10 +106,10 @@ func (c *Config) open(zone *time.Location) (*sql.DB, error) {
 		}
 		password = strings.TrimSpace(string(text))
 	}
-	return c.Connect(password, zone)
+	return c.Connect(password, time.UTC)
 }
 
-// Connect opens the database with the given password. zone applies to times that have no time zone.
+// Connect opens the database with the given password. MySQL's driver labels its times with zone.
 func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) {
 	u := url.URL{Host: c.Address, User: url.UserPassword(c.User, password)}
 	switch c.Driver {
@@ -127,7 +128,12 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		if c.TLS {
 			m.TLSConfig = "true"
 		}
-		return sql.Open("mysql", m.FormatDSN())
+		// A connection string can name only the zones of the time zone database.
+		connector, err := mysql.NewConnector(m)
+		if err != nil {
+			return nil, err
+		}
+		return sql.OpenDB(connector), nil
 	case SQLServer:
 		encrypt := "disable"
 		if c.TLS {
@@ -145,36 +151,45 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 	return sql.Open("pgx", u.String())
 }
 
-// selectQuery returns the SQL statement that reads the next rows. If hasLowerBound is true, the statement takes the
-// lowest column value as a parameter. Consecutive queries overlap on purpose, because a row can become visible late.
-// The caller skips the rows that it has already read.
-func (c *Config) selectQuery(hasLowerBound bool) string {
-	openQuote := `"`
-	closeQuote := `"`
-	placeholder := "?"
+// quoteName quotes the name of one column, table or schema.
+func (c *Config) quoteName(name string) string {
+	openQuote, closeQuote := `"`, `"`
 	switch c.Driver {
 	case MySQL:
 		openQuote, closeQuote = "`", "`"
 	case SQLServer:
-		openQuote = "["
-		closeQuote = "]"
-		placeholder = "@p1"
-	case PostgreSQL:
-		placeholder = "$1"
+		openQuote, closeQuote = "[", "]"
 	}
-	quoted := func(name string) string {
-		return openQuote + strings.ReplaceAll(name, ".", closeQuote+"."+openQuote) + closeQuote
+	return openQuote + strings.ReplaceAll(name, closeQuote, closeQuote+closeQuote) + closeQuote
+}
+
+// quotePath quotes each part of a name such as audit.events.
+func (c *Config) quotePath(path string) string {
+	parts := strings.Split(path, ".")
+	for i, part := range parts {
+		parts[i] = c.quoteName(part)
 	}
-	column := quoted(c.Column)
-	limit := fmt.Sprint(maxRowsPerQuery)
-	where := ""
-	if hasLowerBound {
-		where = " WHERE " + column + " >= " + placeholder
+	return strings.Join(parts, ".")
+}
+
+// selectQuery returns the SQL statement that reads the next rows, with extra expressions after the table's columns. If
+// last is set, the statement takes the lowest column value as a parameter. Consecutive queries overlap on purpose,
+// because a row can become visible late. The caller skips the rows that it has already read.
+func (c *Config) selectQuery(last watermark, extra []string) string {
+	column := c.quotePath(c.Column)
+	query := strings.Join(append([]string{"*"}, extra...), ", ") + " FROM " + c.quotePath(c.Table)
+	if last.isSet() {
+		placeholders := map[string]string{PostgreSQL: "$1", MySQL: "?", SQLServer: "@p1", SQLite: "?1"}
+		query += " WHERE " + column + " >= " + placeholders[c.Driver]
+	}
+	// SQLite compares times as text, and the bound has a space where ISO 8601 has a T.
+	if c.Driver == SQLite && !last.Time.IsZero() {
+		query += " AND replace(" + column + ", 'T', ' ') >= ?1"
 	}
 	if c.Driver == SQLServer {
-		return "SELECT TOP (" + limit + ") * FROM " + quoted(c.Table) + where + " ORDER BY " + column
+		return fmt.Sprintf("SELECT TOP (%d) %s ORDER BY %s", maxRowsPerQuery, query, column)
 	}
-	return "SELECT * FROM " + quoted(c.Table) + where + " ORDER BY " + column + " LIMIT " + limit
+	return fmt.Sprintf("SELECT %s ORDER BY %s LIMIT %d", query, column, maxRowsPerQuery)
 }
 
 // Pulls implements logs.Puller.

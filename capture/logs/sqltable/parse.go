@@ -96,19 +96,15 @@ func rowToJSON(names []string, values []any) []byte {
 	return append(b, '}')
 }
 
-func digest(b []byte) uint64 {
+func digestRow(names []string, values []any) uint64 {
 	h := fnv.New64a()
-	_, _ = h.Write(b) // never fails
+	_, _ = h.Write(rowToJSON(names, values)) // never fails
 	return h.Sum64()
 }
 
-// fillRow fills e from a row. column is the index of the increasing column, and line is the text that is kept as
-// event.original. The event's time is that of the increasing column, or else of the first column that holds a time.
-func fillRow(e *event.Event, names []string, values []any, column int, line []byte) {
-	e.Bytes(event.EventOriginal, line)
-	if at, ok := values[column].(time.Time); ok {
-		e.Time = at.UnixNano()
-	}
+// fillRow fills e from a row, which is kept as JSON in event.original.
+func fillRow(e *event.Event, names []string, values []any) {
+	e.Bytes(event.EventOriginal, rowToJSON(names, values))
 	for i, v := range values {
 		name := e.Name("sql." + strings.ToLower(names[i]))
 		switch v := v.(type) {
@@ -120,9 +116,6 @@ func fillRow(e *event.Event, names []string, values []any, column int, line []by
 			e.Bool(name, v)
 		case time.Time:
 			e.At(name, v)
-			if e.Time == 0 {
-				e.Time = v.UnixNano()
-			}
 		default:
 			e.Str(name, formatValue(v))
 		}

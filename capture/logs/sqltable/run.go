@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -39,9 +40,7 @@ const positionKey = "row" // the key under which the Intake stores the position
 // been committed.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	sender := in.Sender(c.Table, netip.Addr{})
-	// The time zone is the one configured for the sender, and defaults to China's. The default has no name, because
-	// the MySQL driver would look that up in the time zone database.
-	db, err := c.open(cmp.Or(sender.Zone, time.FixedZone("", chinatime.OffsetSeconds)))
+	db, err := c.open()
 	if err != nil {
 		return fmt.Errorf("open %s: %w", c.Address, err)
 	}
@@ -54,6 +53,10 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	}
 	if err != nil {
 		return fmt.Errorf("load the table's read position: %w", err)
+	}
+	// Releases up to 0.5.0 saved MySQL's position in the input's zone.
+	if c.Driver == MySQL {
+		p.Last.Time = replaceZone(p.Last.Time, time.UTC)
 	}
 	pingCtx, cancel := context.WithTimeout(ctx, queryTimeout)
 	defer cancel()
@@ -112,21 +115,16 @@ func (c *Config) pollOnce(
 	if p.Last.isSet() {
 		args = append(args, p.Last.lowerBound())
 	}
-	result, err := db.QueryContext(ctx, c.selectQuery(p.Last.isSet()), args...)
+	table, err := c.readLayout(ctx, db)
+	if err != nil {
+		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
+	}
+	result, err := db.QueryContext(ctx, c.selectQuery(p.Last, table.zoneHints), args...)
 	if err != nil {
 		return 0, 0, fmt.Errorf("read %s: %w", c.Table, err)
 	}
 	defer func() { _ = result.Close() }() // result.Err reports the same error
-	names, err := result.Columns()
-	if err != nil {
-		return 0, 0, fmt.Errorf("read the columns of %s: %w", c.Table, err)
-	}
-	columnIndex := -1
-	for i, name := range names {
-		if strings.EqualFold(name, c.Column) {
-			columnIndex = i
-		}
-	}
+	columnIndex := slices.IndexFunc(table.names, func(name string) bool { return strings.EqualFold(name, c.Column) })
 	if columnIndex < 0 {
 		return 0, 0, errors.New("the rows lack the column " + c.Column)
 	}
@@ -134,23 +132,28 @@ func (c *Config) pollOnce(
 	for _, d := range p.Seen {
 		seen[d] = true
 	}
-	values := make([]any, len(names))
-	scanTargets := make([]any, len(names))
+	zone := cmp.Or(sender.Zone, chinatime.Zone())
+	scanned := make([]any, len(table.names)+len(table.zoneHints))
+	scanTargets := make([]any, len(scanned))
 	for i := range scanTargets {
-		scanTargets[i] = &values[i]
+		scanTargets[i] = &scanned[i]
 	}
+	values := scanned[:len(table.names)]
 	for result.Next() {
 		if err := result.Scan(scanTargets...); err != nil {
 			return rows, newRows, fmt.Errorf("read a row of %s: %w", c.Table, err)
 		}
 		rows++
-		line := rowToJSON(names, values)
-		d := digest(line)
-		if seen[d] {
+		d := digestRow(table.names, mapTimes(values, time.Time.UTC))
+		if seen[d] || seen[c.digestAsReleased(table.names, values, zone)] {
 			continue
 		}
+		resolved := table.resolveTimes(scanned, zone)
 		if err := out.Event(sender, func(e *event.Event) error {
-			fillRow(e, names, values, columnIndex, line)
+			if at, ok := findEventTime(resolved, columnIndex, zone); ok {
+				e.Time = at.UnixNano()
+			}
+			fillRow(e, table.names, resolved)
 			return nil
 		}); err != nil {
 			return rows, newRows, err
@@ -165,4 +168,12 @@ func (c *Config) pollOnce(
 		return rows, newRows, fmt.Errorf("read %s: %w", c.Table, err)
 	}
 	return rows, newRows, nil
+}
+
+// digestAsReleased returns the digest that releases up to 0.5.0 may have saved for a row. It depends on the zone.
+func (c *Config) digestAsReleased(names []string, values []any, zone *time.Location) uint64 {
+	if c.Driver == MySQL {
+		values = mapTimes(values, func(at time.Time) time.Time { return replaceZone(at, zone) })
+	}
+	return digestRow(names, values)
 }

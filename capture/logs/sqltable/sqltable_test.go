@@ -57,7 +57,7 @@ func TestQuestions(t *testing.T) {
 		MySQL:      "SELECT * FROM `a`.`b` WHERE `c` >= ? ORDER BY `c` LIMIT 5000",
 		SQLServer:  `SELECT TOP (5000) * FROM [a].[b] WHERE [c] >= @p1 ORDER BY [c]`,
 	} {
-		if got := (&Config{Driver: driver, Table: "a.b", Column: "c"}).selectQuery(true); got != want {
+		if got := (&Config{Driver: driver, Table: "a.b", Column: "c"}).selectQuery(watermark{Any: true}, nil); got != want {
 			t.Errorf("%s asks %s", driver, got)
 		}
 	}

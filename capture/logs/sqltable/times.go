@@ -1,0 +1,127 @@
+package sqltable
+
+import (
+	"context"
+	"database/sql"
+	"fmt"
+	"slices"
+	"strconv"
+	"time"
+
+	"fengsui/capture/logs"
+	"fengsui/internal/lazyregexp"
+)
+
+// layout describes the columns of a table.
+type layout struct {
+	names []string
+	types []string // as the database names them, such as TIMESTAMPTZ
+	// zoneHints holds an expression for each column whose zone the driver hides. They are selected after the columns.
+	zoneHints     []string
+	hintedColumns []int // the column of each hint
+}
+
+// readLayout asks the database for the table's columns.
+func (c *Config) readLayout(ctx context.Context, db *sql.DB) (l layout, _ error) {
+	result, err := db.QueryContext(ctx, c.layoutQuery())
+	if err != nil {
+		return l, err
+	}
+	defer func() { _ = result.Close() }() // result.Err reports the same error
+	columns, err := result.ColumnTypes()
+	if err != nil {
+		return l, err
+	}
+	for i, column := range columns {
+		l.names = append(l.names, column.Name())
+		l.types = append(l.types, column.DatabaseTypeName())
+		if hint := c.selectZoneHint(column); hint != "" {
+			l.zoneHints = append(l.zoneHints, hint)
+			l.hintedColumns = append(l.hintedColumns, i)
+		}
+	}
+	return l, result.Err()
+}
+
+func (c *Config) layoutQuery() string {
+	return "SELECT * FROM " + c.quotePath(c.Table) + " WHERE 1 = 0"
+}
+
+// selectZoneHint returns an expression that gives a value's offset from UTC in seconds, or else its text. It returns ""
+// if the column's type says enough.
+func (c *Config) selectZoneHint(column *sql.ColumnType) string {
+	name := c.quoteName(column.Name())
+	switch columnType := column.DatabaseTypeName(); {
+	// MySQL stores an instant, and prints it in the server's zone.
+	case c.Driver == MySQL && columnType == "TIMESTAMP":
+		return fmt.Sprintf("TIMESTAMPDIFF(SECOND, '1970-01-01', %s) - FLOOR(UNIX_TIMESTAMP(%[1]s))", name)
+	// In SQLite each value may or may not name a zone.
+	case c.Driver == SQLite && slices.Contains([]string{"DATE", "DATETIME", "TIMESTAMP"}, columnType):
+		return "CAST(" + name + " AS TEXT)"
+	}
+	return ""
+}
+
+var zoneAfterTime = lazyregexp.New(`:\d\d(\.\d+)? ?[Z+-]`)
+
+// resolveTimes returns the values of a row's columns, with each time in its true zone. zone applies to those that have
+// none.
+func (l layout) resolveTimes(scanned []any, zone *time.Location) []any {
+	values := slices.Clone(scanned[:len(l.names)])
+	for i, value := range values {
+		at, isTime := value.(time.Time)
+		if !isTime || !hasDate(at) || l.types[i] == "TIMESTAMPTZ" || l.types[i] == "DATETIMEOFFSET" {
+			continue
+		}
+		hint := ""
+		if n := slices.Index(l.hintedColumns, i); n >= 0 {
+			hint = formatValue(scanned[len(l.names)+n])
+		}
+		if offset, err := strconv.Atoi(hint); err == nil {
+			values[i] = replaceZone(at, time.FixedZone("", offset))
+		} else if !zoneAfterTime.MatchString(hint) {
+			values[i] = replaceZone(at, zone)
+		}
+	}
+	return values
+}
+
+// hasDate is false for a time of day, and for MySQL's 0000-00-00.
+func hasDate(at time.Time) bool { return at.Year() > 1 }
+
+// replaceZone returns the same date and time of day in another zone.
+func replaceZone(at time.Time, zone *time.Location) time.Time {
+	return time.Date(at.Year(), at.Month(), at.Day(), at.Hour(), at.Minute(), at.Second(), at.Nanosecond(), zone)
+}
+
+// mapTimes returns a copy of values in which each time with a date is converted.
+func mapTimes(values []any, convert func(time.Time) time.Time) []any {
+	values = slices.Clone(values)
+	for i, value := range values {
+		if at, isTime := value.(time.Time); isTime && hasDate(at) {
+			values[i] = convert(at)
+		}
+	}
+	return values
+}
+
+var textTime = lazyregexp.New(`^\d{4}[-/]\d\d?[-/]\d\d?[ T]\d\d?:\d\d:\d\d([.,]\d+)? ?(Z|[+-][\d:]{2,5})?$`)
+
+// findEventTime returns the time in the increasing column, or else in the first column that holds one. A column of
+// text counts only after those of a time type.
+func findEventTime(values []any, column int, zone *time.Location) (time.Time, bool) {
+	candidates := append([]any{values[column]}, values...)
+	for _, value := range candidates {
+		if at, isTime := value.(time.Time); isTime && hasDate(at) {
+			return at, true
+		}
+	}
+	for _, value := range candidates {
+		if text := formatValue(value); textTime.MatchString(text) {
+			if at, _, _ := logs.ReadTime([]byte(text), time.Now(), zone); !at.IsZero() {
+				return at, true
+			}
+		}
+	}
+	return time.Time{}, false
+}
