@@ -278,14 +278,15 @@ func findOffset(local, at time.Time, step time.Duration) (offset, year int, ok b
 }
 
 // offsetFromModified returns the zone in which the last line was written just when the file was last changed. A line
-// on the full hour shows nothing, because logs are also rotated and copied then.
+// on the full hour shows nothing, because logs are also rotated and copied then. Only UTC and Beijing time count: a
+// copy that was made some whole hours later is likelier than any other zone.
 func (s *survey) offsetFromModified() (int, bool) {
 	last := s.years.last
 	if last.Equal(last.Truncate(time.Hour)) {
 		return 0, false
 	}
 	offset, _, ok := findOffset(last, s.modified, time.Hour)
-	return offset, ok
+	return offset, ok && (offset == 0 || offset == chinatime.OffsetSeconds)
 }
 
 // indexAudits returns the times at which audit records show each process ID.

@@ -34,6 +34,12 @@ func TestYearsAndZonesComeFromTheFiles(t *testing.T) {
 		"unchanged": {file: "secure", modified: "2022-11-01 10:00:07", first: "2022-11-01 10", reason: "+00:00"},
 		"audit":     {file: "secure", other: audit, first: "2024-11-01 10", reason: "audit log"},
 		"access":    {file: "secure", other: access, first: "2024-11-01 09", reason: "other.log"},
+		"copied three hours later": {
+			file: "secure", modified: "2022-11-01 05:00:07", first: "2022-11-01 02", reason: "Beijing time",
+		},
+		"copied eleven hours later": {
+			file: "secure", modified: "2022-11-01 13:00:07", first: "2022-11-01 02", reason: "Beijing time",
+		},
 		"sudo": {
 			file: "auth.log", log: "Nov  1 10:00:07 web1 sudo:   li : TTY=pts/0 ; PWD=/ ; USER=root ; COMMAND=/bin/id\n",
 			other: strings.Replace(audit, "USER_AUTH", "USER_CMD", 1), first: "2024-11-01 10", reason: "audit log",
