@@ -209,6 +209,7 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		host  string // hosts that all call themselves "localhost" share their groups
 		proof evidence.Proof
 
+		isGrave                                 bool
 		sender, input, trust, execution, domain string
 		// An address may belong to another host in another VLAN, or a minute later.
 		vlan   uint16
@@ -232,8 +233,8 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		}
 		g.ID = g.ComputeID()
 		key := repeatKey{
-			g.ID, g.Host, g.Proof, g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone(), g.HostDomain,
-			g.VLAN,
+			g.ID, g.Host, g.Proof, isGraveSuccess(g), g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone(),
+			g.HostDomain, g.VLAN,
 			time.Time{},
 		}
 		if g.Host == "" {
@@ -355,7 +356,7 @@ func (b *batch) addGroups(groups []*triage.Group) (linked []ID) {
 		if hasAttacker {
 			attackerID = b.findRecord(g, attacker)
 		}
-		if hasAttacker && g.Proof.Attacker != evidence.None {
+		if hasAttacker && isEvidenceAgainstAttacker(g, g != original) {
 			b.addFinding(g, attacker, newFinding(g, true /* asAttacker */, victimID))
 		}
 		switch {

@@ -93,6 +93,8 @@ type finding struct {
 	Stage    correlate.Stage   `json:"stage,omitempty"` // a broad stage, so that all releases count alike
 	Source   string            `json:"source"`          // see sourceOf
 	Level    int               `json:"level"`           // the most severe alert level; a lower number is more severe
+	// IsGrave is set for a severe attack that has worked; see isGraveSuccess.
+	IsGrave bool `json:"grave,omitempty"`
 	// AsAttacker is set if the subject is the attacker in the alerts, and not their victim.
 	AsAttacker bool `json:"as_attacker,omitempty"`
 	// Peer is the address at the other end of the newest alert. PeerID is set if that is a host of the same site.
@@ -187,6 +189,7 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 		Stage:      g.Stage.Broad(),
 		Source:     truncate(sourceOf(g)),
 		Level:      g.Level,
+		IsGrave:    isGraveSuccess(g),
 		AsAttacker: asAttacker,
 		Peer:       g.Attacker,
 		PeerID:     peerID,
@@ -203,7 +206,7 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 	f.Groups = []groupSpan{{ID: g.ID, First: f.First, Last: f.Last}}
 	kind := g.Proof.Kind
 	if asAttacker {
-		f.Strength = g.Proof.Attacker
+		f.Strength = g.Proof.Attacker.Stronger(evidence.Suspicious)
 		f.Peer = g.Victim
 		// Most threat kinds describe the harm to the victim, so the attacker gets the generic kind Attacking.
 		if kind != evidence.Worm && kind != evidence.CredentialTheft {
@@ -275,7 +278,7 @@ func (r *record) withFinding(f finding, resolution time.Duration) *record {
 
 // covers reports whether merging other, which has one group, into f would add nothing worth a write.
 func (f *finding) covers(other *finding, resolution time.Duration) bool {
-	isStronger := other.Strength.Exceeds(f.Strength)
+	isStronger := other.Strength.Exceeds(f.Strength) || other.IsGrave && !f.IsGrave
 	isLater := other.Last.Sub(f.Last) > resolution
 	needsGroup := len(f.Groups) < maxGroups && !f.hasGroup(other.Groups[0].ID)
 	hasNewChain := slices.ContainsFunc(other.Chains, func(id string) bool { return !slices.Contains(f.Chains, id) })
@@ -288,7 +291,11 @@ func (f *finding) covers(other *finding, resolution time.Duration) bool {
 
 // compareWorth orders findings from the least to the most valuable: by the strength of their evidence, then by recency.
 func compareWorth(a, b finding) int {
-	return cmp.Or(cmp.Compare(strengthRank(b.Strength), strengthRank(a.Strength)), a.Last.Compare(b.Last))
+	return cmp.Or(
+		cmp.Compare(strengthRank(b.Strength), strengthRank(a.Strength)),
+		compareTrueFirst(b.isGraveSuspicion(), a.isGraveSuspicion()),
+		a.Last.Compare(b.Last),
+	)
 }
 
 // strengthRank is 0 for the strongest evidence.

@@ -2,6 +2,7 @@ package compromise
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/hashicorp/golang-lru/v2/simplelru"
@@ -16,6 +17,7 @@ import (
 // chain that already has severe findings in two stages. Until then, the leader holds them in memory.
 //
 // An act that would be evidence, if it did not look like routine or a roll-out, needs only one other severe finding.
+// Acts that span minChainStages together with one severe finding raise the suspicion, but make no conclusive chain.
 const (
 	maxChainsWithHeldSteps = 2000
 	maxHeldStepsPerChain   = 8
@@ -62,7 +64,9 @@ func (b *batch) addHeldSteps(changed []ID) {
 			continue
 		}
 		severe := slices.DeleteFunc(slices.Clone(e.host.verdict.grounds), func(g ground) bool { return g.Level > int(alert.High) })
-		for chain, linked := range groupByChain(severe) {
+		byChain := groupByChain(severe)
+		for _, chain := range slices.Sorted(maps.Keys(byChain)) {
+			linked := byChain[chain]
 			switch {
 			case countStages(listSteps(linked)) >= minSevereStages && !isOneText(linked):
 				b.releaseSteps(chain, linked, func(*triage.Group) bool { return true })
@@ -73,22 +77,37 @@ func (b *batch) addHeldSteps(changed []ID) {
 	}
 }
 
-// releaseSteps turns the wanted steps of a chain into findings, because of its severe findings.
-func (b *batch) releaseSteps(chain string, severe []ground, isWanted func(*triage.Group) bool) {
+// releaseSteps turns the held steps of a chain into findings, because of its severe findings.
+func (b *batch) releaseSteps(chain string, severe []ground, joinsChain func(*triage.Group) bool) {
 	// If a roll-out later explains the severe findings, the steps are withdrawn with them.
 	commands := severe[0].Commands
 	for _, g := range severe {
 		commands = triage.MergeCommands(commands, g.Commands)
 	}
 	held, _ := b.heldSteps.Peek(chain)
+	hasManyStages := spansManyStages(severe, held)
 	for _, g := range held {
 		step := *g
 		step.Level = usualLevelOf(g)
 		step.Proof = evidence.Proof{Kind: evidence.Intrusion, Victim: evidence.Suspicious}
-		if victim, ok := b.victimOf(&step); ok && isWanted(g) {
-			f := newFinding(&step, false /* asAttacker */, "" /* peerID */)
-			f.Commands = commands
-			b.addFinding(&step, victim, f)
+		victim, ok := b.victimOf(&step)
+		if !ok || !joinsChain(g) && !hasManyStages {
+			continue
 		}
+		f := newFinding(&step, false /* asAttacker */, "" /* peerID */)
+		f.Commands = commands
+		if !joinsChain(g) {
+			f.Chains = nil
+		}
+		b.addFinding(&step, victim, f)
 	}
+}
+
+// spansManyStages reports whether the severe findings of a chain and its held steps span minChainStages.
+func spansManyStages(severe []ground, held []*triage.Group) bool {
+	steps := listSteps(severe)
+	for _, g := range held {
+		steps = append(steps, chainStep{Stage: g.Stage.Broad()})
+	}
+	return countStages(steps) >= minChainStages
 }

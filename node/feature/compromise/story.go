@@ -332,8 +332,8 @@ func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []
 		if g.victimIsSelf {
 			g.proves = g.Proof.Victim
 		}
-		if g.attackerIsSelf {
-			g.proves = g.proves.Stronger(g.Proof.Attacker)
+		if g.attackerIsSelf && isEvidenceAgainstAttacker(g.Group, g.Group != r.Group) {
+			g.proves = g.proves.Stronger(g.Proof.Attacker).Stronger(evidence.Suspicious)
 		}
 		isHidden := r.Status.State == triage.StateFalsePositive && snap.State != FalsePositive
 		if (g.victimIsSelf || g.attackerIsSelf) && !isHidden {
@@ -483,6 +483,11 @@ func describeGrounds(grounds []ground, addresses []string) (list []Reason) {
 		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{
 			ZH: fmt.Sprintf("涉及 %d 个攻击阶段", stages),
 			EN: fmt.Sprintf("The findings span %d stages of an attack", stages),
+		}})
+	case len(grounds) > 0 && grounds[0].isGraveSuspicion():
+		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{
+			ZH: "该攻击危害严重，且已得手",
+			EN: "The attack is severe, and it has worked",
 		}})
 	}
 	return list

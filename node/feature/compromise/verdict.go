@@ -80,6 +80,7 @@ func (g ground) strength() evidence.Strength { return g.Strength.Stronger(eviden
 func compareGrounds(a, b ground) int {
 	return cmp.Or(
 		cmp.Compare(strengthRank(a.strength()), strengthRank(b.strength())),
+		compareTrueFirst(a.isGraveSuspicion(), b.isGraveSuspicion()),
 		cmp.Compare(a.Threat.Kind.Rank(), b.Threat.Kind.Rank()),
 		compareTrueFirst(a.Threat.Family.EN != "", b.Threat.Family.EN != ""),
 		cmp.Compare(a.Level, b.Level),
@@ -174,7 +175,8 @@ func certaintyOf(grounds []ground, confirmed bool) Certainty {
 		return Compromised
 	}
 	stages, sources := countStagesAndSources(grounds)
-	if stages > 1 || sources > 1 || slices.ContainsFunc(grounds, func(g ground) bool { return g.fromCompromised }) {
+	sufficesAlone := func(g ground) bool { return g.fromCompromised || g.IsGrave }
+	if stages > 1 || sources > 1 || slices.ContainsFunc(grounds, sufficesAlone) {
 		return HighlySuspect
 	}
 	return Suspect

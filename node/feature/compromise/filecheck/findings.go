@@ -89,6 +89,7 @@ type groupKey struct {
 	attacker, victim string
 	vlan             uint16
 	proof            evidence.Proof
+	outcome          alert.Outcome
 	// process tells apart the first few processes that have raised a rule, so that the process tree shows each.
 	execution, process string
 }
@@ -357,7 +358,7 @@ func (e example) isBetterThan(other example) bool {
 func groupKeyOf(row rowKey, g *triage.Group) groupKey {
 	return groupKey{
 		rowKey: row, attacker: g.Attacker, victim: g.Victim, vlan: g.VLAN, proof: g.Proof,
-		execution: g.Context.ExecutionOrNone(),
+		execution: g.Context.ExecutionOrNone(), outcome: g.Outcome,
 	}
 }
 
