@@ -15,3 +15,7 @@ BENCH_SIGMA ?= $(abspath $(wildcard $(DATA_DIR)/sigma))
 .PHONY: bench-check
 bench-check: build ## events a second and peak memory of "compromised check" on EVTX files of two sizes, beside "sigma" with the rules in BENCH_SIGMA
 	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_SIGMA=$(BENCH_SIGMA) $(AS_SHIPPED) ./node/feature/compromise/filecheck -run '^$$' -bench Command -benchtime 1x -timeout 30m
+
+.PHONY: scores
+scores: build ## fail if a recorded attack that a release has reported is lost; RELEASE=0.6.0 records that release instead
+	deploy/score/history.py bin/fengsui $(DATA_DIR) $(if $(RELEASE),--release $(RELEASE))

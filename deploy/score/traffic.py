@@ -4,6 +4,7 @@
 Each capture listed in FOLDER/labels.tsv is replayed through a node of its own, made by
 `node init` alone. A capture counts as reported when it raises an alert of level medium or worse.
 Exit code 0 when at least FOUND (default 0.85) of the attacks and at most FALSE (default 2) harmless captures are reported.
+ONLY=attack or ONLY=harmless replays the captures with that label.
 
 With COMPROMISED=SHARE it scores the list of compromised hosts instead, on the captures whose `kind` in MANIFEST.json means that a host was
 taken over and that raise an alert about a private address. SHARE of them must list a host, and at most FALSE harmless captures may.
@@ -83,6 +84,8 @@ def replay(capture: pathlib.Path) -> Result:
 
 
 cases = [line.split("\t")[:2] for line in (folder / "labels.tsv").read_text().splitlines() if not line.startswith("#")]
+if only := os.environ.get("ONLY"):
+    cases = [case for case in cases if case[0] == only]
 if hosts_wanted:
     kinds = {c["file"]: c["kind"] for c in json.loads((folder / "MANIFEST.json").read_text())["captures"]}
     cases = [case for case in cases if case[0] == "harmless" or kinds[case[1]] in TAKEN_OVER]
@@ -95,7 +98,7 @@ with concurrent.futures.ThreadPoolExecutor(int(os.environ.get("JOBS", 4))) as po
         total[label] += 1
         reported[label] += bool(found)
         verdict = "ok" if bool(found) == (label == "attack") else "MISSED" if label == "attack" else "FALSE"
-        print(f"{verdict:6} {name[:60]:60} {'; '.join(found[:3])}", flush=True)
+        print(f"{verdict:6} {name:60} {'; '.join(found[:3])}", flush=True)
 what = "name a compromised host" if hosts_wanted else "reported"
 print(f"{reported['attack']}/{total['attack']} attacks {what}, {reported['harmless']}/{total['harmless']} harmless captures {what}")
 enough = reported["attack"] >= (hosts_wanted or float(os.environ.get("FOUND", 0.85))) * total["attack"] > 0
