@@ -21,6 +21,10 @@ type Content struct {
 	// Header returns the values of the header fields with a name, which is given in lower case.
 	Header func(name string) []string
 	Parts  []Part
+	// FieldNames holds the names of all header fields in their order, in lower case.
+	FieldNames []string
+	// IsLoginRefused means that the server has not accepted the user whom the event names.
+	IsLoginRefused bool
 }
 
 // Part is an excerpt of one part of a mail, without its transfer encoding.
@@ -51,7 +55,7 @@ var (
 	downloadTypes  = strings.Fields(".exe .scr .pif .bat .cmd .vbs .vbe .jse .wsf .hta .lnk .chm .msi .msc .cpl .ps1")
 	programTypes   = slices.Concat(downloadTypes, strings.Fields(".com .js .jar .iso .img .vhd .xll .desktop"))
 	webPageTypes   = strings.Fields(".htm .html .shtml .xhtml .svg")
-	documentTypes  = strings.Fields(".pdf .ofd .doc .docx .xls .xlsx .ppt .pptx .wps .et .txt .jpg .jpeg .png")
+	documentTypes  = strings.Fields(".pdf .ofd .doc .docx .xls .xlsx .ppt .pptx .wps .et .dps .csv .txt .jpg .jpeg .png")
 	archiveTypes   = strings.Fields(".zip .rar .7z")
 	documentWords  = splitWords("通知|名单|发票|明细|简历|合同|方案|补贴|工资|材料|invoice|receipt")
 	simplifiedText = strings.NewReplacer("郵", "邮", "帳", "帐", "賬", "账", "號", "号", "戶", "户", "碼", "码", "補", "补",
@@ -183,21 +187,44 @@ func findFileSigns(name string) Signs {
 
 // listArchive returns the names of files that the excerpt of an archive shows.
 func listArchive(data []byte) (names []string) {
-	// These are offsets in an entry of ZIP's central directory, after its signature.
-	const lengthOffset, nameOffset, rarHeaderBytes = 24, 42, 256
+	const rarHeaderBytes = 256
 	if bytes.HasPrefix(data, []byte("Rar!")) {
 		return rarProgram.FindAllString(string(data[:min(len(data), rarHeaderBytes)]), 1)
 	}
-	for _, entry := range bytes.Split(data, []byte("PK\x01\x02"))[1:] {
-		if len(entry) < nameOffset {
-			continue
-		}
-		end := min(nameOffset+int(binary.LittleEndian.Uint16(entry[lengthOffset:])), len(entry))
-		name := path.Base(decodeText(entry[nameOffset:end], ""))
+	for _, member := range listZIP(data) {
+		name := path.Base(member)
 		// Archives of web pages and of software are full of these.
-		if extension := extensionOf(name); len(names) == 0 || extension != ".js" && extension != ".jar" {
+		isLibrary := extensionOf(name) == ".js" || extensionOf(name) == ".jar"
+		if len(names) == 0 || !isLibrary || findFileSigns(name).has(disguisedFile) {
 			names = append(names, name)
 		}
 	}
 	return names
+}
+
+// listZIP returns the paths in the part of a ZIP's central directory that an excerpt holds.
+func listZIP(data []byte) (members []string) {
+	// These are offsets in an entry, after its signature.
+	const lengthOffset, nameOffset = 24, 42
+	for _, entry := range bytes.Split(data, []byte("PK\x01\x02"))[1:] {
+		if len(entry) >= nameOffset {
+			end := min(nameOffset+int(binary.LittleEndian.Uint16(entry[lengthOffset:])), len(entry))
+			members = append(members, decodeText(entry[nameOffset:end], ""))
+		}
+	}
+	return members
+}
+
+// holdsOnlyDocuments reports whether the excerpt of an archive names all its files, and each is a document.
+func holdsOnlyDocuments(data []byte) bool {
+	const countOffset, endRecordBytes = 10, 22
+	end := bytes.LastIndex(data, []byte("PK\x05\x06"))
+	if !bytes.HasPrefix(data, []byte("PK")) || end < 0 || len(data)-end < endRecordBytes {
+		return false
+	}
+	members := listZIP(data)
+	isComplete := len(members) > 0 && len(members) == int(binary.LittleEndian.Uint16(data[end+countOffset:]))
+	return isComplete && !slices.ContainsFunc(members, func(member string) bool {
+		return !strings.HasSuffix(member, "/") && !slices.Contains(documentTypes, extensionOf(member))
+	})
 }

@@ -28,6 +28,9 @@ var (
 	formHosts = strings.Fields("forms.office.com forms.gle docs.google.com docs.qq.com wj.qq.com wjx.cn jinshuju.net")
 	// trackingWords name the hosts through which mail services count clicks.
 	trackingWords = strings.Fields("click clicks track tracking link links ct edm sendgrid mandrillapp awstrack sendcloud")
+	// redirectServices count clicks or check links for their customers.
+	redirectServices = strings.Fields("sendgrid.net mandrillapp.com awstrack.me list-manage.com mailgun.org pstmrk.it " +
+		"sendcloud.net exct.net hubspotlinks.com urldefense.com proofpoint.com mimecast.com")
 	// serviceWords make a borrowed name look like one of its owner's services.
 	serviceWords = strings.Fields("mail email webmail exmail oa login secure security service verify account support")
 	// confusables maps what looks alike to one spelling.

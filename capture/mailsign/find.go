@@ -17,11 +17,11 @@ const maxRecipients = 8
 // These patterns are read-only.
 var (
 	// shownHost matches a text that a reader takes for a link's target.
-	shownHost  = lazyregexp.New(`^(?:.*https?://|\s*)((?:[a-z0-9-]+\.)+[a-z]{2,})(?:[/:?#]|\s*$)`)
-	shownEmail = lazyregexp.New(`@((?:[a-z0-9-]+\.)+[a-z]{2,})`)
+	shownHost    = lazyregexp.New(`^(?:.*https?://|\s*)((?:[a-z0-9-]+\.)+[a-z]{2,})(?:[/:?#]|\s*$)`)
+	shownWebsite = lazyregexp.New(`\b(www\.(?:[a-z0-9-]+\.)+[a-z]{2,})`)
+	shownEmail   = lazyregexp.New(`@((?:[a-z0-9-]+\.)+[a-z]{2,})`)
 	// numericHost matches an IPv4 address that is written as one number.
-	numericHost   = lazyregexp.New(`^(?:0x[0-9a-f]+|[0-9]+)$`)
-	failureStatus = lazyregexp.New(`\b(?:[45]\.\d\.\d+|55[0-4]|45[0-2])\b`)
+	numericHost = lazyregexp.New(`^(?:0x[0-9a-f]+|[0-9]+)$`)
 )
 
 // mail is a mail that is being examined.
@@ -31,14 +31,17 @@ type mail struct {
 
 	name, sender string   // the normalized display name and the domain of From
 	envelope     string   // the domain of the envelope's sender
+	isSameDomain bool     // From has the whole domain of a recipient
 	ownDomains   []string // the registered domains of the recipients, except for public mail services
 	subject      string   // normalized, like text
 	text         string   // the subject, the names of the attachments, and the body
 	links        []link
 	hasOwnLink   bool
 
-	// A mailing list or a forwarder has its own envelope and reply address. Anybody can claim to be one, so the claim
-	// excuses nothing else.
+	demandsPayment bool // the text presses for a payment
+
+	isVerified bool // the recipient's own server has confirmed the domain of From
+	// A mailing list or a forwarder has its own envelope and reply address.
 	isBulk, isForwarded bool
 	isBounce            bool
 }
@@ -47,10 +50,30 @@ type mail struct {
 func Find(e *event.Event, content Content) Signs {
 	m := &mail{event: e, content: content}
 	m.readHeader()
-	signs := m.readBody()
-	signs |= findWordSigns(m.text)
-	hasWebPage := slices.ContainsFunc(listValues(e, event.EmailAttachmentsFileName), IsWebPage)
+	fileSigns := m.readBody()
+	signs := m.findSigns(fileSigns)
+	if signs.Verdict() != "" && m.mayBeConfirmation(signs) {
+		m.text = removeConfirmationWords(m.text)
+		staysOnOwnSite := len(m.links) > 0 && !slices.ContainsFunc(m.links, m.leavesSendersSite)
+		if m.isVerified && staysOnOwnSite && !mailboxWords.occurNear(m.text, closureWords) {
+			m.text = addressConfirmation.ReplaceAllString(m.text, "")
+		}
+		// A service may ask for a password on its own site.
+		rest := m.findSigns(fileSigns)
+		if !rest.has(asksSecrets) || staysOnOwnSite {
+			return rest
+		}
+	}
+	return signs
+}
+
+// findSigns adds the signs of the text, the sender and the links to those of the attachments.
+func (m *mail) findSigns(fileSigns Signs) Signs {
+	signs := fileSigns | findWordSigns(m.text)
+	hasWebPage := slices.ContainsFunc(listValues(m.event, event.EmailAttachmentsFileName), IsWebPage)
 	signs |= webPageFile.when(hasWebPage && signs.has(asksSecrets))
+	m.demandsPayment = signs.has(pressure) && paymentWords.occurIn(m.text)
+	m.readListClaims(signs)
 	signs |= m.findAddressSigns()
 	signs |= m.findNameSigns(signs)
 	signs |= m.findFilterSigns()
@@ -68,27 +91,27 @@ func Find(e *event.Event, content Content) Signs {
 	if isGenuine && !signs.has(ownSender) {
 		signs = signs.excuseGenuineSender()
 	}
-	// Warnings and bounces repeat the words of a lure. Only a genuine sender may also repeat its links.
-	const wording = phishingLures | fraudLures | advertising | asksSecrets | qrCode | pressure | callToAct |
-		wallet | outsider | foreignLink
-	isWarning := warningWords.occurIn(m.subject) || isGenuine && warningWords.countIn(m.text) > 1
-	switch {
-	case isWarning && isGenuine:
-		signs &^= wording | linkSigns | programLink
-	case m.isBounce && !signs.has(disguisedLink|lookalikeLink|throwawayLink|addressLink|programSigns|webPageFile):
-		signs &^= wording | posesAsStaff | noRecipient
-	case isWarning && !signs.has(senderSigns&^posesAsOffice|linkSigns|programSigns):
-		signs &^= wording
+	return m.excuseRepeatedLure(signs, isGenuine)
+}
+
+// headerValues returns the values of the header fields with a name, in lower case.
+func (m *mail) headerValues(name string) (values []string) {
+	if m.content.Header == nil {
+		return nil
 	}
-	return signs
+	for _, value := range m.content.Header(name) {
+		values = append(values, strings.ToLower(value))
+	}
+	return values
 }
 
 // header returns the values of a header field in lower case, a line for each.
-func (m *mail) header(name string) string {
-	if m.content.Header == nil {
-		return ""
-	}
-	return strings.ToLower(strings.Join(m.content.Header(name), "\n"))
+func (m *mail) header(name string) string { return strings.Join(m.headerValues(name), "\n") }
+
+// envelopeAddress returns the envelope's sender. Only the first Return-Path is that of the delivering server.
+func (m *mail) envelopeAddress() string {
+	returnPath, _, _ := strings.Cut(m.header("return-path"), "\n")
+	return cmp.Or(strings.ToLower(m.field(event.SMTPMailFrom)), returnPath)
 }
 
 func (m *mail) field(name event.Name) string { return strings.Join(listValues(m.event, name), ",") }
@@ -97,12 +120,15 @@ func (m *mail) readHeader() {
 	m.name, m.sender = splitMailbox(m.field(event.EmailFromAddress))
 	m.name = normalize(m.name)
 	m.subject = normalize(m.field(event.EmailSubject))
-	envelope := cmp.Or(strings.ToLower(m.field(event.SMTPMailFrom)), m.header("return-path"))
+	envelope := m.envelopeAddress()
 	m.envelope = domainOf(envelope)
 	// The sender writes To at will, so it counts only if nothing else names the recipient.
 	recipients := listValues(m.event, event.SMTPRcptTo)
 	if user := m.field(event.UserName); recipients == nil && strings.Contains(user, "@") {
 		recipients = []string{user}
+	}
+	if delivered := m.headerValues("delivered-to"); recipients == nil && delivered != nil {
+		recipients = delivered[:1]
 	}
 	if recipients == nil {
 		recipients = listValues(m.event, event.EmailToAddress)
@@ -112,9 +138,9 @@ func (m *mail) readHeader() {
 			m.ownDomains = append(m.ownDomains, registeredDomain(domain))
 		}
 	}
-	m.isBulk = m.header("list-id")+m.header("list-unsubscribe")+m.header("list-post") != ""
-	m.isForwarded = splitWords("srs0", "srs1", "+caf_=").occurIn(envelope) ||
-		m.header("resent-from")+m.header("x-forwarded-to")+m.header("list-id") != ""
+	// Offices of one province share a registered domain, so the whole domain must be the same.
+	m.isSameDomain = m.isOwn(m.sender) && slices.ContainsFunc(recipients, func(r string) bool { return domainOf(r) == m.sender })
+	m.isVerified = m.isSenderVerified()
 	m.isBounce = envelope == "<>" || strings.HasPrefix(m.header("content-type"), "multipart/report")
 }
 
@@ -122,11 +148,15 @@ func (m *mail) readHeader() {
 func (m *mail) readBody() (signs Signs) {
 	names := listValues(m.event, event.EmailAttachmentsFileName)
 	texts := []string{m.subject, normalize(strings.Join(names, "\n"))}
+	documentArchives := 0
 	for _, part := range m.content.Parts {
 		switch {
 		case part.IsNested && m.isBounce:
 		case IsArchive(part.Name):
 			names = append(names, listArchive(part.Data)...)
+			if holdsOnlyDocuments(part.Data) {
+				documentArchives++
+			}
 		default:
 			text, partSigns := m.readText(part)
 			texts = append(texts, normalize(text))
@@ -134,7 +164,7 @@ func (m *mail) readBody() (signs Signs) {
 		}
 	}
 	m.text = strings.Join(texts, "\n")
-	m.isBounce = m.isBounce && (failureStatus.MatchString(m.text) || strings.Contains(m.header("content-type"), "report"))
+	m.isBounce = m.isBounce && failureReport.MatchString(m.text)
 	if m.content.Header == nil {
 		for _, target := range listValues(m.event, event.EmailURL) {
 			// Some logs leave the scheme out.
@@ -143,10 +173,14 @@ func (m *mail) readBody() (signs Signs) {
 		}
 	}
 	m.links = m.links[:min(len(m.links), maxLinks)]
+	archives := 0
 	for _, name := range names {
 		signs |= findFileSigns(name)
+		if IsArchive(name) {
+			archives++
+		}
 	}
-	return signs | lockedArchive.when(slices.ContainsFunc(names, IsArchive) && archivePassword.MatchString(m.text))
+	return signs | lockedArchive.when(archives > documentArchives && archivePassword.MatchString(m.text))
 }
 
 // readText returns the visible text of a part, and collects its links.
@@ -164,7 +198,9 @@ func (m *mail) readText(part Part) (text string, signs Signs) {
 	if m.isBounce {
 		text = strings.ToLower(text)
 		for _, word := range quoteWords {
-			text, _, _ = strings.Cut(text, word)
+			if report, _, _ := strings.Cut(text, word); failureReport.MatchString(report) {
+				text = report
+			}
 		}
 	}
 	m.links = append(m.links, findPlainLinks(text)...)
@@ -178,6 +214,10 @@ func (m *mail) isTrusted(host string) bool {
 }
 
 func (m *mail) isTrustedSender() bool { return m.isTrusted(m.sender) && !isPublicMail(m.sender) }
+
+func (m *mail) isAnonymous() bool {
+	return isPublicMail(m.sender) || isUnderAny(m.sender, throwawaySuffixes)
+}
 
 func (m *mail) isLookalike(host string) bool {
 	if host == "" || m.isOwn(host) || isUnderAny(host, providerDomains) || isPublicMail(host) {
@@ -195,21 +235,17 @@ func (m *mail) findAddressSigns() Signs {
 	if !m.isForwarded {
 		// A service that sends newsletters has its own envelope, but not at a public mail service.
 		isService := m.isBulk && !isPublicMail(m.envelope) && !isUnderAny(m.envelope, throwawaySuffixes)
-		passesDMARC := strings.Contains(m.header("authentication-results"), "dmarc=pass")
-		signs |= forgedEnvelope.when(m.isOwn(m.sender) && m.envelope != "" && !m.isOwn(m.envelope) && !isService && !passesDMARC)
-		isDelivery := m.event.Find(event.SMTPMailFrom) != nil && m.event.Find(event.UserName) == nil
-		// Offices of one province share a registered domain, so the whole domain must be the same.
-		isSameDomain := m.sender == domainOf(m.field(event.SMTPRcptTo)) && m.isOwn(m.sender)
-		passesSPF := strings.Contains(m.header("authentication-results"), "spf=pass")
-		isExplained := isService || passesDMARC || passesSPF || signs.has(forgedEnvelope)
-		signs |= ownSender.when(isDelivery && isSameDomain && !isExplained)
+		isExplained := isService || m.isVerified
+		signs |= forgedEnvelope.when(m.isOwn(m.sender) && m.envelope != "" && !m.isOwn(m.envelope) && !isExplained)
+		signs |= ownSender.when(m.isSameDomain && !isExplained && !signs.has(forgedEnvelope) && m.isDeliveredWithoutLogin())
 		shown := shownEmail.FindStringSubmatch(m.name)
 		signs |= nameShowsAddress.when(shown != nil && m.isTrusted(shown[1]) && !m.isOwn(m.sender) &&
 			registeredDomain(shown[1]) != senderDomain)
 	}
 	reply := domainOf(m.field(event.EmailReplyToAddress))
 	if reply != "" && registeredDomain(reply) != senderDomain && !m.isOwn(reply) {
-		isPrivate := isPublicMail(reply) && m.header("list-id") == "" || isUnderAny(reply, throwawaySuffixes)
+		isFromList := m.isBulk && m.isForwarded
+		isPrivate := isPublicMail(reply) && !isFromList || isUnderAny(reply, throwawaySuffixes)
 		signs |= replyElsewhere.when(isPrivate || m.isLookalike(reply) || imitates(reply, senderDomain))
 	}
 	return signs
@@ -221,7 +257,7 @@ func (m *mail) findNameSigns(found Signs) Signs {
 	if m.sender == "" || m.isTrustedSender() {
 		return 0
 	}
-	isAnonymous := isPublicMail(m.sender) || isUnderAny(m.sender, throwawaySuffixes)
+	isAnonymous := m.isAnonymous()
 	// A leader who writes from a public mailbox about money needs no further excuse.
 	isLeader := isAnonymous && !found.has(documentLure) && favourWords.occurIn(m.text) &&
 		(leaderWords.occurIn(m.name) || selfIntroduction.MatchString(m.text))
@@ -242,11 +278,8 @@ func (m *mail) findNameSigns(found Signs) Signs {
 
 // findFilterSigns reads what the servers on the way have noted.
 func (m *mail) findFilterSigns() Signs {
-	results := m.header("authentication-results")
-	failsSPF := strings.Contains(results, "spf=fail") || strings.HasPrefix(m.header("received-spf"), "fail")
 	// Forwarding breaks SPF, and a list's footer breaks the signature too.
-	isSigned := splitWords("dkim=pass", "dmarc=pass", "arc=pass").occurIn(results)
-	hasFailed := !m.isForwarded && (strings.Contains(results, "dmarc=fail") || failsSPF && !isSigned)
+	hasFailed := !m.isForwarded && m.hasFailedAuthentication()
 	isFlagged := slices.ContainsFunc([]string{"x-spam-flag", "x-spam-status", "x-spam"}, func(name string) bool {
 		return strings.HasPrefix(m.header(name), "yes") || strings.HasPrefix(m.header(name), "true")
 	})
@@ -256,14 +289,22 @@ func (m *mail) findFilterSigns() Signs {
 	return authenticationFailed.when(hasFailed) | spamFlag.when(isFlagged) | noRecipient.when(lacksRecipient)
 }
 
-func (m *mail) findLinkSigns(l link, found Signs) Signs {
+// parseTarget returns a link's target in lower case. host is empty if the link leads to no site.
+func (l link) parseTarget() (target *url.URL, host string) {
 	// Browsers read a backslash as a slash, and ignore line breaks and broken escapes.
 	address := strings.NewReplacer(`\`, "/", "\n", "", "\r", "", "\t", "", " ", "", "%", "%25").Replace(strings.ToLower(l.target))
 	target, err := url.Parse(address)
-	if err != nil || target.Hostname() == "" || len(target.Host) > maxHostBytes {
+	if err != nil || len(target.Host) > maxHostBytes {
+		return nil, ""
+	}
+	return target, strings.TrimSuffix(target.Hostname(), ".")
+}
+
+func (m *mail) findLinkSigns(l link, found Signs) Signs {
+	target, host := l.parseTarget()
+	if host == "" {
 		return 0
 	}
-	host := strings.TrimSuffix(target.Hostname(), ".")
 	ip, err := netip.ParseAddr(host)
 	m.hasOwnLink = m.hasOwnLink || m.isOwn(host)
 	// Logs list the name spaces of HTML among the links.
@@ -280,16 +321,28 @@ func (m *mail) findLinkSigns(l link, found Signs) Signs {
 	signs |= programLink.when(isDownload && (!isSenders || signs != 0))
 	signs |= foreignLink.when(m.isUnrelatedHost(host, found))
 	shown := shownHost.FindStringSubmatch(strings.ToLower(l.text))
+	if shown == nil {
+		shown = shownWebsite.FindStringSubmatch(strings.ToLower(l.text))
+	}
 	if shown == nil || registeredDomain(shown[1]) == registeredDomain(host) ||
 		slices.Contains(documentTypes, extensionOf(shown[1])) {
 		return signs
 	}
 	// Newsletters count clicks, and gateways check links, by passing them through a site of their own.
-	isRedirect := m.isBulk || splitWords("//"+shown[1], "%252f%252f"+shown[1]).occurIn(target.RawQuery)
-	if m.isTrusted(shown[1]) && (!isRedirect || signs&^foreignLink != 0) {
+	namesShownHost := splitWords("//"+shown[1], "%252f%252f"+shown[1]).occurIn(target.RawQuery)
+	isGateway := namesShownHost && !found.has(outsider|senderSigns&^ownSender)
+	switch {
+	case m.isTrusted(shown[1]) && (!m.isBulk && !isGateway || signs&^foreignLink != 0):
 		return signs | disguisedLink
+	case m.demandsPayment && !m.isBulk && !m.isOwnersRedirect(shown[1], host):
+		return signs | misleadingLink | paymentDemand
 	}
-	return signs&^foreignLink.when(!m.isBulk && isRedirect && !found.has(outsider|senderSigns&^ownSender)) | linkTextDiffers
+	return signs&^foreignLink.when(!m.isBulk && isGateway) | linkTextDiffers
+}
+
+// isOwnersRedirect reports whether the owner of the site that a link shows has passed the link through another host.
+func (m *mail) isOwnersRedirect(shown, host string) bool {
+	return registeredDomain(shown) == registeredDomain(m.sender) && (m.isVerified || isUnderAny(host, redirectServices))
 }
 
 // isUnrelatedHost reports whether a link's host has no business with the lure among the found signs. Any service may

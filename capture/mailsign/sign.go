@@ -52,15 +52,17 @@ const (
 	disguisedFile
 	spamFlag
 	noRecipient
+	misleadingLink
+	paymentDemand
 )
 
 const (
 	senderSigns = posesAsStaff | posesAsOffice | posesAsMinistry | nameShowsAddress | lookalikeSender |
 		forgedEnvelope | ownSender | authenticationFailed
-	linkSigns     = foreignLink | throwawayLink | addressLink | linkTextDiffers | disguisedLink | lookalikeLink
+	linkSigns     = foreignLink | throwawayLink | addressLink | linkTextDiffers | disguisedLink | lookalikeLink | misleadingLink
 	programSigns  = lockedArchive | programFile | programLink | disguisedFile
 	phishingLures = mailboxLure | accountLure | subsidyLure | documentLure
-	fraudLures    = changedBank | favourLure | extortion
+	fraudLures    = changedBank | favourLure | extortion | paymentDemand
 	// deceptions are what an honest notice lacks, however urgent it is. A hosted mail service delivers the site's own
 	// mail from outside, so that is none.
 	deceptions = outsider | senderSigns&^ownSender | replyElsewhere | linkSigns&^linkTextDiffers |
@@ -97,12 +99,14 @@ var rules = []rule{
 	{addressLink, "address-link", "link", 2, "a link leads to a bare public address", "链接直接指向公网 IP 地址"},
 	{linkTextDiffers, "link-text-differs", "link", 1, "a link's text and target differ", "链接文字与实际地址不一致"},
 	{disguisedLink, "disguised-link", "link", 3, "a link shows a trusted site and leads elsewhere", "链接显示为可信网站，实际指向别处"},
+	{misleadingLink, "misleading-link", "link", 3, "a link shows one site and leads to another", "链接显示的是一个网站，实际指向另一个"},
 	{lookalikeLink, "lookalike-link", "link", 3, "a link's domain imitates another", "链接域名仿冒其他域名"},
 	{mailboxLure, "mailbox-lure", "lure", 2, "it says that the mailbox is at risk", "声称邮箱将停用或需要升级、验证"},
 	{accountLure, "account-lure", "lure", 2, "it says that an account or a password is at risk", "声称账号异常或密码过期"},
 	{subsidyLure, "subsidy-lure", "lure", 2, "it offers a subsidy, pay or a refund", "以补贴、工资或退税为由"},
 	{documentLure, "paper-lure", "lure", 2, "it announces an invoice, a summons or a list", "以发票、传票或名单等材料为由"},
 	{changedBank, "changed-bank", "lure", 3, "it announces another bank account", "声称收款账户变更"},
+	{paymentDemand, "payment-demand", "lure", 2, "it demands a payment", "催促付款"},
 	{favourLure, "favour-lure", "lure", 3, "it asks a favour: money or a private chat", "要求代为转账或私下联系"},
 	{extortion, "extortion", "lure", 3, "it threatens to publish private material", "以公开隐私相要挟"},
 	{advertising, "advertising", "offer", 1, "it advertises what spam sells", "含有垃圾广告的常见内容"},
@@ -163,7 +167,7 @@ func (s Signs) weigh() (sum int) {
 func (s Signs) Verdict() Verdict {
 	// A colleague's stolen mailbox needs no deception, but no office collects bank cards by QR code.
 	isCardTheft := s.has(subsidyLure) && s.has(qrCode) && s.has(asksSecrets|ownSender)
-	isHostile := s.weigh() >= minWeight && (s.has(deceptions) || isCardTheft || s.has(ownSender) && s.has(favourLure))
+	isHostile := s.weigh() >= minWeight && (s.has(deceptions) || isCardTheft || s.has(ownSender) && s.has(fraudLures))
 	isForged := (s & senderSigns).weigh() >= minForgeryWeight
 	switch {
 	case isHostile && s.has(programSigns) && (isForged || s.has(disguisedFile|phishingLures)):

@@ -97,9 +97,12 @@ var (
 	// followWords accompany the QR code in the footer of a newsletter.
 	followWords   = splitWords("关注|订阅|follow|subscribe")
 	pressureWords = splitWords("逾期|过期不|视为放弃|视为自动|小时内|今日内|今天内|当天|今天下班|立即|立刻|马上|尽快|紧急|否则|以免|最后通知|限时|急用|加急",
-		"urgent|immediately|within 24|within 48|asap|as soon as possible|final notice|right away|today|to avoid")
+		"urgent|immediately|within 24|within 48|asap|as soon as possible|final notice|right away|today|to avoid",
+		"overdue|past due|pay now")
 	actionWords = splitWords("点击|点此|点这里|请登录|登录查看|立即登录|验证|激活|扩容|汇至|汇入|付至|转至|打到",
 		"click|log in|login|sign in|verify|validate|keep my|keep same|keep current|pay to|remit to|payment to")
+	paymentWords = splitWords("付款|支付|缴费|缴纳|补缴|欠费|欠款|货款|尾款|汇款|转账|结清|付清|续费",
+		"pay |payment|overdue|past due|unpaid|outstanding|amount due|settle ")
 	warningWords = splitWords("钓鱼|诈骗|骗局|仿冒|冒充|假冒|可疑邮件|不法分子|上当|警惕|请勿点击|不要点击|切勿点击|请勿扫|不要扫|切勿扫",
 		"phishing|scam|fraudulent|suspicious mail|suspicious email|do not click|beware")
 	// quoteWords begin the copy of the original in a bounce.

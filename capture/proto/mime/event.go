@@ -5,10 +5,16 @@ import (
 	"strings"
 
 	"fengsui/capture/event"
+	"fengsui/capture/mailsign"
 )
 
 // Event adds the mail's fields to an event, and the tags of package mailsign if the mail is unwanted.
 func (m *Mail) Event(e *event.Event) {
+	m.addFields(e)
+	mailsign.Mark(e, m.content())
+}
+
+func (m *Mail) addFields(e *event.Event) {
 	e.Strs(event.EmailFromAddress, m.addresses("from"))
 	e.Strs(event.EmailToAddress, m.addresses("to"))
 	e.Strs(event.EmailCcAddress, m.addresses("cc"))
@@ -35,7 +41,6 @@ func (m *Mail) Event(e *event.Event) {
 	default:
 		e.Str(event.EmailStatus, "HEADER_STARTED")
 	}
-	m.markSigns(e)
 }
 
 func (m *Mail) fieldText(name string) string {

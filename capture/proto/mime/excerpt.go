@@ -49,13 +49,15 @@ func (r *Reader) extendExcerpt(b []byte) {
 	}
 }
 
-// markSigns tags the event of an unwanted mail.
-func (m *Mail) markSigns(e *event.Event) {
-	content := mailsign.Content{Header: m.fieldTexts}
+func (m *Mail) content() mailsign.Content {
+	content := mailsign.Content{Header: m.fieldTexts, IsLoginRefused: m.IsLoginRefused}
+	for i := range m.Fields {
+		content.FieldNames = append(content.FieldNames, strings.ToLower(string(m.Fields[i].Name)))
+	}
 	for _, part := range m.excerpts {
 		content.Parts = append(content.Parts, *part)
 	}
-	mailsign.Mark(e, content)
+	return content
 }
 
 func (m *Mail) fieldTexts(name string) (texts []string) {

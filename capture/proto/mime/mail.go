@@ -65,6 +65,8 @@ type Mail struct {
 	// references decoded.
 	Links   []string
 	linkSet linkSet
+	// IsLoginRefused is set by the SMTP parser if the sender has named a user whom the server has not accepted.
+	IsLoginRefused bool
 
 	excerpts     []*mailsign.Part
 	excerptBytes int

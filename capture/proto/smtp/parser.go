@@ -62,12 +62,13 @@ type pendingCommand struct {
 // Parser reads one flow. It implements proto.Parser. A transaction covers one mail, and has one side for each
 // direction. Its method advance moves a side to a later stage, and Touch marks a side for another inspection.
 type Parser struct {
-	ctx           *proto.Context // the context of the current call
-	tx            *Transaction   // the latest transaction
-	mailComplete  bool           // the mail of tx is complete
-	helo          []byte
-	user          []byte
-	awaitingReply []pendingCommand
+	ctx            *proto.Context // the context of the current call
+	tx             *Transaction   // the latest transaction
+	mailComplete   bool           // the mail of tx is complete
+	helo           []byte
+	user           []byte
+	isLoginRefused bool // the server has refused the latest AUTH
+	awaitingReply  []pendingCommand
 
 	lines            [2]line.Cutter
 	mode             mode
@@ -263,6 +264,7 @@ func (p *Parser) startMail() {
 			Anomaly: t.Anomaly,
 		})
 		t.Mail = p.mail.Mail()
+		t.Mail.IsLoginRefused = p.isLoginRefused
 		p.atLineStart = true
 	}
 	t.advance(flow.ToServer, InHeader)

@@ -132,6 +132,7 @@ func (p *Parser) handleReply(code int) proto.Verdict {
 		cmd.tx.Code = code
 	case verbAuth:
 		cmd.tx.authCode = code
+		p.isLoginRefused = code != codeAuthSucceeded
 	// The replies to these commands need no further handling.
 	case verbOther, verbHelo, verbQuit:
 	}
