@@ -7,9 +7,9 @@ import (
 	"fengsui/analyze/alert"
 )
 
-// isMailMatch reports whether an alert is about an indicator in a mail, or about a mail that a scenario has judged.
+// isMailMatch reports whether an alert is about an indicator in a mail, or about a mail that was evaluated as a whole.
 func isMailMatch(a *alert.Alert) bool {
-	return (a.Detector == alert.Intel || a.Detector == "scenario") && len(a.Metadata[alert.LabelMail]) > 0
+	return (a.Detector == alert.Intel || a.Detector == "scenario" || a.Detector == detectorFile) && len(a.Metadata[alert.LabelMail]) > 0
 }
 
 // rolesOfMail returns the roles of an alert about a mail. The victim is the end that gets the mail. The

@@ -82,6 +82,21 @@ func (r *Report) MainReason() (heaviest Reason) {
 	return heaviest
 }
 
+// RestsOnMail reports whether the file would not be suspicious but for the signs of phishing or fraud in a mail.
+func (r *Report) RestsOnMail() bool {
+	hasMail, otherWeight := false, 0
+	for _, p := range r.Parts {
+		for _, reason := range p.Reasons {
+			if strings.HasPrefix(reason.Trait, "mail-") {
+				hasMail = true
+			} else {
+				otherWeight += reason.Weight
+			}
+		}
+	}
+	return hasMail && otherWeight < minSuspiciousScore
+}
+
 // subtree is a part with everything nested in it.
 type subtree struct {
 	parts       []Part

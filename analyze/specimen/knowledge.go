@@ -197,11 +197,17 @@ func (k *Knowledge) reasons(p *dissect.Part) (list []Reason) {
 		if !appliesToKind || !isSubset(t.Facts, p.Facts) {
 			continue
 		}
-		if words, ok := t.find(text); ok {
-			list = append(list, Reason{
-				Trait: t.ID, Weight: t.Weight, EN: t.EN, ZH: t.ZH, Technique: t.Technique, Words: words,
-			})
+		words, ok := t.find(text)
+		if !ok {
+			continue
 		}
+		reason := Reason{Trait: t.ID, Weight: t.Weight, EN: t.EN, ZH: t.ZH, Technique: t.Technique, Words: words}
+		if slices.Contains(t.Facts, p.MailFact()) {
+			en, zh := p.MailSigns.Explain()
+			reason.EN += ": " + en
+			reason.ZH += "：" + zh
+		}
+		list = append(list, reason)
 	}
 	return list
 }

@@ -65,6 +65,15 @@ func samples() []sample {
 		{"a.iso", disc("A.PDF.EXE;1", program), Suspicious, "double-ending"},
 		{"a.gif", "GIF89a\x01\x00\x01\x00\x80\x00\x00" + webShell, Malicious, "php-shell"},
 		{"a.php", `<?php eval/**/(base64_decode("` + encoded(webShell[6:]) + `"));`, Malicious, "php-shell"},
+		{"a.php", `<?php $_GET['f']($_GET['a']);`, Malicious, "php-call-shell"},
+		{"a.php", `<?php @$_POST [ "f" ]/**/( base64_decode($_POST["a"]) );`, Malicious, "php-call-shell"},
+		{"a.php", `<?php $t['k'] = $_COOKIE['f']; $t['k']($_POST['a']);`, Malicious, "php-call-shell"},
+		{"a.php", `<?php $r = $_REQUEST; $r['f']($_POST['a']);`, Malicious, "php-call-shell"},
+		{"a.php", `<?php $t = array('k' => 'ass'.'ert'); $t['k']($_POST['a']);`, Malicious, "php-call-shell"},
+		{"a.php", `<?php $i['k'] = 'assert'; $t[] = $i; $t[0]['k']($_POST['a']);`, Malicious, "php-call-shell"},
+		{"filter.php", `<?php $filters = array('page' => 'intval'); $page = $filters['page']($_GET['page']);`, Clean, ""},
+		{"cache.php", `<?php $var = $_GET[$match[2]]; return $match[2]($_GET[$match[1]]);`, Clean, ""},
+		{"route.php", `<?php $a = $_GET['a']; $pages->$a($_GET['id']); $routes[$_GET['a']]($_POST['b']);`, Clean, ""},
 		{"form.php", `<?php echo htmlspecialchars($_POST["name"]); exec("uptime");`, Clean, ""},
 		{"a.jsp", `<% Runtime.getRuntime().exec(request.getParameter("c")); %>`, Malicious, "jsp-shell"},
 		{"a.bat", "p^owershell -W Hidden -enc " + encoded(wide(cradle)), Malicious, "cradle"},
@@ -128,7 +137,7 @@ func samples() []sample {
 		{"download.php", pdf("", "", "BT (A notice) Tj ET"), Clean, ""},
 		{"a.eml", "From: a@example.org\nContent-Type: multipart/mixed; boundary=b\n\n--b\nContent-Type: x/y; name=\"=?gb2312?B?" +
 			encoded("\xcd\xa8.doc.exe") +
-			"?=\"\nContent-Transfer-Encoding: base64\n\n" + encoded(program) + "\n--b--\n", Malicious, "double-ending"},
+			"?=\"\nContent-Transfer-Encoding: base64\n\n" + encoded(program) + "\n--b--\n", Malicious, "mail-program"},
 	}
 }
 

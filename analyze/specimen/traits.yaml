@@ -22,6 +22,16 @@ traits:
      en: The test file of virus scanners, zh: 防病毒测试文件,
      words: [[EICAR-STANDARD-ANTIVIRUS-TEST-FILE], ['X5O!P%']]}
 
+  # Mail
+  - {id: mail-phishing, weight: 70, technique: T1566.002, facts: [mail-phishing],
+     en: Phishing mail, zh: 钓鱼邮件}
+  - {id: mail-fraud, weight: 70, technique: T1566, facts: [mail-fraud],
+     en: Fraudulent mail, zh: 诈骗邮件}
+  - {id: mail-program, weight: 70, technique: T1566.001, facts: [mail-program],
+     en: A mail passes a program off as a document, zh: 邮件诱导运行程序}
+  - {id: mail-spam, weight: 20, facts: [mail-spam],
+     en: Spam, zh: 垃圾邮件}
+
   # Programs
   - {id: packed, weight: 25, technique: T1027.002, facts: [packed],
      en: Its code is packed or encrypted, zh: 代码被加壳或加密}
@@ -150,7 +160,9 @@ traits:
   - {id: php-shell, weight: 70, technique: T1505.003, within: 24,
      en: 'A web shell: it runs what a request says', zh: WebShell：执行请求中的内容,
      words: [['$_POST[', '$_GET[', '$_REQUEST[', '$_COOKIE['],
-             ['eval($_', 'assert($_', 'system($_', 'exec($_', 'passthru($_', 'popen($_', 'eval(base64_decode($_', 'eval(stripslashes($_', ']($_', 'call_user_func($_', '(assert, $_']]}
+             ['eval($_', 'assert($_', 'system($_', 'exec($_', 'passthru($_', 'popen($_', 'eval(base64_decode($_', 'eval(stripslashes($_', 'call_user_func($_', '(assert, $_']]}
+  - {id: php-call-shell, weight: 70, technique: T1505.003, facts: [request-call],
+     en: 'A web shell: it calls the function that a request names', zh: WebShell：调用请求指定的函数}
   - {id: php-runs, weight: 40, technique: T1505.003, within: 100,
      en: What a request says is close to what is run, zh: 请求参数紧邻命令执行,
      words: [['$_POST[', '$_GET[', '$_REQUEST[', '$_COOKIE['], ['eval($', 'shell_exec($', 'passthru($', ';system($', '= assert;', '= system;']]}

@@ -16,6 +16,7 @@ import (
 	"strings"
 
 	"fengsui/capture/file"
+	"fengsui/capture/mailsign"
 )
 
 // Limits for one file.
@@ -47,6 +48,8 @@ type Part struct {
 	// Unread is the reason why the part was not read completely, or "".
 	Unread string
 	Depth  int
+	// MailSigns holds the signs of phishing, fraud and spam, if the part is a mail.
+	MailSigns mailsign.Signs
 
 	job *job
 }
@@ -101,9 +104,12 @@ func Kinds() []string {
 //   - script, launches: a PDF has JavaScript, or a Launch action.
 //   - starts-itself: a PDF has an automatic action, or an RTF file loads an object as soon as it is opened.
 //   - hidden-names: a PDF disguises the name of such active content with escape sequences.
+//   - mail-phishing, mail-fraud, mail-program, mail-spam: the verdict of package mailsign on a mail.
+//   - request-call: PHP code lets a request choose the function that it calls, or feeds it to a renamed system().
 func Facts() []string {
 	return strings.Fields(`false-name double-ending runnable escapes bomb encrypted carries-program
-		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names`)
+		packed writable-code odd-entry no-sections macros old-macros remote-object dde equation script starts-itself launches hidden-names
+		mail-phishing mail-fraud mail-program mail-spam request-call`)
 }
 
 // Walk calls onPart for every part of a file, in post-order.
@@ -132,6 +138,7 @@ func (p *Part) runReader(read func(*Part) error) {
 func (p *Part) analyze() {
 	p.runReader(p.identify())
 	p.readAsScript()
+	p.addFactIf("request-call", hasRequestCall(p.Text))
 	p.checkName()
 	p.job.onPart(p)
 }

@@ -32,6 +32,7 @@ func readOLE(p *Part) error {
 		p.Unread = NoReader
 	}
 	var macros []byte
+	message := outlookMail{}
 	for _, entry := range f.Directory {
 		const stream = 2
 		// Mse is the type of the directory entry. Only streams hold data.
@@ -41,7 +42,9 @@ func readOLE(p *Part) error {
 		data := f.GetStream(entry.Index)
 		// Count the stream against the limit on the bytes that are unpacked from the whole file.
 		p.job.bytesLeft -= len(data)
-		switch name := strings.ToLower(entry.Name); {
+		name := strings.ToLower(entry.Name)
+		message.addStream(name, data)
+		switch {
 		case name == "encryptedpackage":
 			p.markUnread(Encrypted)
 		// This stream holds an Equation Editor object.
@@ -69,6 +72,9 @@ func readOLE(p *Part) error {
 				bytes.Contains(data, []byte("\x13 DDEAUTO")) || bytes.Contains(data, []byte("\x13DDEAUTO")))
 			p.carve(data)
 		}
+	}
+	if len(message) > 0 {
+		p.addMailSigns(message.formatMIME())
 	}
 	p.addFactIf("macros", len(macros) > 0)
 	// addChild ignores a part without data.

@@ -2,20 +2,10 @@ package dissect
 
 import (
 	"bytes"
-	"cmp"
 	"encoding/base64"
-	"errors"
 	"fmt"
-	"io"
-	"mime"
-	"mime/multipart"
-	"mime/quotedprintable"
-	"net/mail"
-	"net/textproto"
-	"strings"
 
 	"github.com/klauspost/compress/flate"
-	"golang.org/x/net/html/charset"
 )
 
 // minEncodedBytes is the length of the shortest run of base64 that is decoded: enough for a web shell of one line.
@@ -111,62 +101,4 @@ func isPrintable(b []byte) bool {
 		}
 	}
 	return len(b) >= 8 && unprintable <= len(b)/20
-}
-
-func openMail(b []byte) (*mail.Message, error) {
-	if bytes.HasPrefix(b, []byte("From ")) { // mbox format
-		_, b, _ = bytes.Cut(b, []byte("\n"))
-	}
-	return mail.ReadMessage(bytes.NewReader(b))
-}
-
-func isMail(b []byte) bool {
-	m, err := openMail(b[:min(len(b), 64<<10)])
-	if err != nil || m.Header.Get("Content-Type") == "" {
-		return false
-	}
-	return m.Header.Get("From") != "" || m.Header.Get("MIME-Version") != ""
-}
-
-func readMail(p *Part) error {
-	m, err := openMail(p.Data)
-	if err != nil {
-		return err
-	}
-	return p.readEntity(textproto.MIMEHeader(m.Header), m.Body, 0)
-}
-
-// readEntity adds the content of a MIME entity to p as a child part. It descends into multipart entities.
-func (p *Part) readEntity(h textproto.MIMEHeader, body io.Reader, depth int) error {
-	// The error is ignored: an entity without a type is identified by its bytes, like any other.
-	media, params, _ := mime.ParseMediaType(h.Get("Content-Type"))
-	if strings.HasPrefix(media, "multipart/") && depth < depthMax {
-		parts := multipart.NewReader(body, params["boundary"])
-		for p.canAddPart() {
-			part, err := parts.NextRawPart()
-			if errors.Is(err, io.EOF) {
-				break
-			}
-			if err == nil {
-				err = p.readEntity(part.Header, part, depth+1)
-			}
-			if err != nil {
-				return err
-			}
-		}
-		return nil
-	}
-	switch strings.ToLower(h.Get("Content-Transfer-Encoding")) {
-	case "base64":
-		body = base64.NewDecoder(base64.StdEncoding, body)
-	case "quoted-printable":
-		body = quotedprintable.NewReader(body)
-	}
-	_, disposition, _ := mime.ParseMediaType(h.Get("Content-Disposition"))
-	// Name the child after the attachment, or else after its media type. A name that cannot be decoded is used as it
-	// is.
-	name := cmp.Or(disposition["filename"], params["name"], media)
-	decodedName, _ := (&mime.WordDecoder{CharsetReader: charset.NewReaderLabel}).DecodeHeader(name)
-	p.readMember(cmp.Or(decodedName, name), body)
-	return nil
 }

@@ -279,6 +279,11 @@ func (s *Sample) alert(digest string, r *specimen.Report) *alert.Alert {
 			a.Metadata[name] = append(list, text)
 		}
 	}
+	if r.RestsOnMail() {
+		// As in traffic, to get or to keep a lure proves nothing about a host.
+		a.Severity = max(a.Severity, int(alert.High))
+		label(alert.LabelMail, "signs")
+	}
 	label("malware_family", r.Family)
 	for _, p := range r.Parts {
 		for _, reason := range p.Reasons {

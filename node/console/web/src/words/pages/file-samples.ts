@@ -41,8 +41,8 @@ export default {
     none: ['尚未分析过文件', 'No files analysed yet'],
     no_match: ['无匹配的文件', 'No matching files'],
     none_help: [
-      '点击“提交文件”，判断可疑的程序、文档或压缩包是否恶意。文件只在本站点拆解，不会运行，也不保存。',
-      'Submit a suspicious program, document or archive to have it judged. It is analysed at this site only, and never run or stored.',
+      '点击“提交文件”，判断可疑的程序、文档、压缩包或邮件（.eml、.msg）是否恶意。文件只在本站点拆解，不会运行，也不保存。',
+      'Submit a suspicious program, document, archive or saved email (.eml, .msg) to have it judged. It is analysed at this site only, and never run or stored.',
     ],
     score: ['{verdict} · {n} 分', '{verdict} · score {n}'],
     score_help: [
