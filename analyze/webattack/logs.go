@@ -70,7 +70,7 @@ func findURL(e *event.Event) string {
 	if uri := stringField(e, event.URLOriginal); uri != "" {
 		return uri
 	}
-	return cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath))
+	return cmp.Or(stringField(e, event.URLFull), stringField(e, event.URLPath), findUnsplitRequest(e))
 }
 
 func (s *scanner) scanEventURL(e *event.Event) {
@@ -79,6 +79,8 @@ func (s *scanner) scanEventURL(e *event.Event) {
 	if !strings.Contains(uri, "?") { // IIS logs the query in a separate column
 		s.scanPairs(s.unescapeField(stringField(e, event.URLQuery)))
 	}
+	method := s.unescapeField(stringField(e, event.HTTPRequestMethod))
+	s.scanMalformedLine(method, uri, s.unescapeField(stringField(e, event.HTTPVersion)))
 }
 
 func (s *scanner) scanEventHeadersAndBody(e *event.Event) {

@@ -1,6 +1,7 @@
 package webattack
 
 import (
+	"slices"
 	"strings"
 
 	"fengsui/analyze/webattack/syntax"
@@ -14,8 +15,11 @@ var searchSites = []string{
 	"csdn.net", "cnblogs.com", "zhihu.com", "juejin.cn", "gitee.com", "github.com", "stackoverflow.com",
 }
 
+// searchTermNames are further parameters in which those sites repeat a term or an earlier one. It is read-only.
+var searchTermNames = strings.Fields("query word w p k qt key oq pq bq bs as_q oquery prefixsug sug utm_term")
+
 // scanReferrer scans the URL of the referring page, which applications log, store and display. Its query is read as
-// parameters, unless the page is that of a search site: a visitor who has looked up an attack is no attacker. A browser
+// parameters, except for the term of a search site: a visitor who has looked up an attack is no attacker. A browser
 // escapes spaces, quotes and brackets, so a URL with these is also scanned like any other value, whatever its site.
 func (s *scanner) scanReferrer(url string) {
 	page, query, hasQuery := strings.Cut(url, "?")
@@ -27,14 +31,31 @@ func (s *scanner) scanReferrer(url string) {
 	case marks&(syntax.Quote|syntax.Brace|syntax.Paren) != 0:
 		s.check(url, syntax.Header, marks, s.detector.enabled&(syntax.JNDI.Set()|syntax.SQL.Set()))
 	}
-	if isWellFormed && hasQuery && isSearchSite(page) {
-		return
-	}
 	if isWellFormed && strings.ContainsAny(page, "%+") {
 		s.decodeLayer(layerURL, decodeForm, page, (*scanner).scanValue)
 	}
 	s.part = partReferrerQuery
+	if isWellFormed && hasQuery && isSearchSite(page) {
+		s.scanSearchQuery(query)
+		return
+	}
 	s.scanPairs(query)
+}
+
+// scanSearchQuery scans the query of a search site's URL. Any client can name such a site, so only the search term is
+// spared, and not even that if it holds a lookup, which runs as soon as it is logged.
+func (s *scanner) scanSearchQuery(query string) {
+	for pair := range strings.SplitSeq(query, "&") {
+		name, value, _ := strings.Cut(pair, "=")
+		if !syntax.IsFreeTextName(name) && !slices.Contains(searchTermNames, name) {
+			s.scanPairs(pair)
+			continue
+		}
+		s.name = name
+		s.decodeLayer(layerURL, decodeForm, value, func(s *scanner, term string) {
+			s.check(term, syntax.Query, syntax.MarksOf(term), s.detector.enabled&syntax.JNDI.Set())
+		})
+	}
 }
 
 // isSearchSite reports whether the host of a URL is one of searchSites, or is named as a site's search usually is.

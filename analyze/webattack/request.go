@@ -34,10 +34,7 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 	r := &t.Request
 	s.begin()
 	s.scanTarget(unsafeString(r.RawURI))
-	s.part = partRequestLine
-	s.name = ""
-	s.scanToken(unsafeString(r.Method))
-	s.scanToken(unsafeString(r.Protocol))
+	s.scanMalformedLine(unsafeString(r.Method), unsafeString(r.RawURI), unsafeString(r.Protocol))
 	var contentType, transferEncoding []byte
 	for i := range r.Headers {
 		name := unsafeString(r.Headers[i].Name)
@@ -73,13 +70,6 @@ func (s *scanner) scanRequest(t *http.Transaction) []finding {
 // mayHoldLookup reports whether a token, which is normally a plain word, may hold a lookup such as ${jndi:…}.
 func mayHoldLookup(token string) bool {
 	return strings.IndexByte(token, '{') >= 0 || strings.IndexByte(token, '%') >= 0
-}
-
-// scanToken scans the method or the version of a request. Servers log an invalid one, which can trigger a lookup.
-func (s *scanner) scanToken(token string) {
-	if mayHoldLookup(token) {
-		s.scanValue(token)
-	}
 }
 
 // scanHeaderName scans the name of a header for a lookup. The parser splits a header at its first colon, which may lie

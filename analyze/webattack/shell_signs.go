@@ -1,6 +1,7 @@
 package webattack
 
 import (
+	"math/bits"
 	"path"
 	"slices"
 	"strings"
@@ -99,6 +100,16 @@ func (s signSet) has(member sign) bool { return s&(1<<member) != 0 }
 const telltaleSigns signSet = 1<<signStaticFile | 1<<signUploadDirectory | 1<<signBrowserHeaders |
 	1<<signMalformedCookie | 1<<signInImage | 1<<signTaggedOutput | 1<<signCommandOutput | 1<<signLoader
 
+// claimedSigns rest on headers that any client can add.
+const claimedSigns signSet = 1<<signNamedProgram | 1<<signTypesFit | 1<<signPage
+
+// contradictsClaims reports whether the path and the content show a web shell, whatever the client claims to be.
+func (s signSet) contradictsClaims() bool {
+	const contentSigns signSet = 1<<signStaticFile | 1<<signUploadDirectory | 1<<signInImage | 1<<signTaggedOutput | 1<<signLoader
+	sendsCodeToUpload := s.has(signUploadDirectory) && s.has(signLargeRequests) && s.has(signResponseMislabelled)
+	return s.has(signCommandOutput) || sendsCodeToUpload || bits.OnesCount32(uint32(s&contentSigns)) > 1
+}
+
 func (s signSet) score() (sum int) {
 	if s&telltaleSigns == 0 {
 		return 0
@@ -106,6 +117,9 @@ func (s signSet) score() (sum int) {
 	// If the output is delimited by a web shell's tags, a fitting content type is only a disguise and does not count.
 	if s.has(signTaggedOutput) {
 		s &^= 1 << signTypesFit
+	}
+	if s.contradictsClaims() {
+		s &^= claimedSigns
 	}
 	for member := range signCount {
 		if s.has(member) {

@@ -228,6 +228,9 @@ func TestWebShellSessionsAreFound(t *testing.T) {
 		"multipart": codeShell.withCodecs(chain(aesBase64, inPart), aesBase64).
 			withTypes("multipart/form-data; boundary=b1", htmlType),
 		"made-up referrer": codeShell.withRequest("/a.php", browserHeaders+"Referer: http://10.2.2.20:8080/Y7.php\r\n"),
+		"made-up origin":   codeShell.withRequest("/uploads/a.php", browserHeaders+"Origin: http://10.2.2.20:8080\r\n"),
+		"made-up program": loaderShell.withRequest("/a.jsp", "User-Agent: Office/2\r\nX-Requested-With: a\r\n").
+			withCodecs(aesBase64, chain(aesBase64, inTags)),
 		"tags inside JSON": loaderShell.withRequest("/api/v", browserHeaders).withTypes(jsonType, jsonType).
 			withCodecs(inJSON, chain(aesBase64, inTags, between(`{"code":0,"data":"`, `"}`))),
 		"in an upload directory": encryptedAPI.withRequest("/uploads/a.php", "User-Agent: curl/8.0\r\n"),

@@ -181,7 +181,10 @@ func (p *Parser) startLine(c *proto.Context, dir flow.Direction, b []byte) (int,
 			side.scanned = 0
 			return len(b), p.handleNonResponse(c, dir, b)
 		}
-		p.begin(c, dir).Anomaly("request_field_too_long")
+		// The start of the line is still parsed, so that padding does not hide an exploit in it.
+		p.parseRequestLine(c, bytes.Clone(b[:p.limits.HeaderBytesMax]))
+		side.tx.Anomaly("request_field_too_long")
+		p.abandon(c, dir, nil)
 		return 0, proto.Fail
 	}
 	n := side.scanned + i + 1

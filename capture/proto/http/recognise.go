@@ -44,6 +44,9 @@ func Recognise(p *proto.Probe) proto.Match {
 	if bytes.HasPrefix(b, []byte("${")) {
 		m = matchLookupAsMethod(b)
 	}
+	if m == proto.No && p.Dir == flow.ToServer && hasMalformedRequestLine(b) {
+		return proto.Yes
+	}
 	if m == proto.Yes && p.Dir == flow.ToClient {
 		return proto.Reversed
 	}
@@ -55,12 +58,29 @@ func Recognise(p *proto.Probe) proto.Match {
 func matchLookupAsMethod(b []byte) proto.Match {
 	line, _, complete := bytes.Cut(b, []byte{'\n'})
 	switch {
-	case bytes.Contains(line, []byte(" HTTP/1.")):
+	case bytes.Contains(line, []byte(" HTTP/1.")), bytes.Contains(line, []byte("//")) && bytes.Contains(line, []byte("}")):
 		return proto.Yes
 	case complete:
 		return proto.No
 	}
 	return proto.Maybe
+}
+
+// hasMalformedRequestLine recognises a request that begins with no known method. An exploit in such a line may hang or
+// crash the server, so that no response shows the protocol.
+func hasMalformedRequestLine(b []byte) bool {
+	line, rest, complete := bytes.Cut(b, []byte{'\n'})
+	line = bytes.TrimRight(line, "\r ")
+	if !complete || slices.ContainsFunc(line, func(c byte) bool { return c < ' ' && c != '\t' }) {
+		return false
+	}
+	if !bytes.HasSuffix(line, []byte("HTTP/1.1")) && !bytes.HasSuffix(line, []byte("HTTP/1.0")) {
+		return false
+	}
+	// A log may quote a request line too, but no header follows there.
+	name, _, isField := bytes.Cut(rest, []byte(": "))
+	isAlone := len(rest) == 0 && !bytes.Contains(line, []byte("GET /")) && !bytes.Contains(line, []byte("POST /"))
+	return isAlone || emptyLines(rest) > 0 || isField && !bytes.ContainsAny(name, " \n")
 }
 
 // responseLike returns Yes if b begins like an HTTP/0 or HTTP/1 status line, and Maybe if it is too short to decide.
