@@ -28,7 +28,8 @@
 // may override the default advice and proves lines.
 //
 // A rule that names only a protocol applies to all addresses and ports. wide:"text" is short for a
-// content in UTF-16LE. A helper never alerts; it sets one flowbit, and is left out when no enabled rule tests that bit.
+// content in UTF-16LE. A helper never alerts; it sets or unsets one flowbit, and is left out when no enabled rule
+// tests that bit.
 //
 // Sids range from 9100000 to 9199999, a thousand for each category. A sid is never changed or reused, because sites
 // disable detections by sid.

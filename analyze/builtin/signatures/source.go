@@ -32,7 +32,7 @@ type entry struct {
 	cves                        []string
 	header, options             string
 	helper, hasProof            bool
-	flowbit                     string // the flowbit that a helper sets
+	flowbit                     string // the flowbit that a helper sets or unsets
 }
 
 var levels = map[string]alert.Level{
@@ -177,7 +177,7 @@ func (e *entry) setRule(value string) error {
 		header += " any any -> any any"
 	}
 	e.header, e.options = header, expandWide(options)
-	if _, rest, ok := strings.Cut(options, "flowbits:set,"); ok {
+	if _, rest, ok := strings.Cut(strings.Replace(options, "flowbits:unset,", "flowbits:set,", 1), "flowbits:set,"); ok {
 		e.flowbit, _, _ = strings.Cut(rest, ";")
 	}
 	return nil
