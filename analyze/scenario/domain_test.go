@@ -41,6 +41,13 @@ func TestDomainScenariosAndTheirNearMisses(t *testing.T) {
 		connect   = pcToServer + "fengsui.smb.command=SMB2_COMMAND_TREE_CONNECT fengsui.smb.share="
 		refused   = pcToServer + "network.protocol=krb5 fengsui.login.result=wrong_password user.name=user"
 		excel     = pcToServer + "fengsui.dcerpc.request=REQUEST fengsui.dcerpc.interfaces.uuid=000208d5-0000-0000-c000-000000000046"
+
+		outward      = "source.ip=10.0.0.1 destination.ip=45.0.0.2 "
+		industrial   = "fengsui.tunnel.inner=iec104"
+		handler      = post + "/uploads/index.php url.query="
+		npm          = "source.ip=45.0.0.1 destination.ip=10.0.0.2 http.response.status_code=404 user_agent.original=npm/10 url.path=/word"
+		unboundReset = pcToServer + "fengsui.smb.dcerpc.opnum=58 fengsui.smb.dcerpc.req.stub_data_size=557 " +
+			"fengsui.smb.dcerpc.res.stub_data_size=4"
 	)
 	shipped := read(t, AllShipped)
 	for _, c := range []struct {
@@ -86,6 +93,13 @@ func TestDomainScenariosAndTheirNearMisses(t *testing.T) {
 		{"directory-privilege-search", nil, search + "filter=(servicePrincipalName=MSSQL*)", "MSSQL*", "MSSQLSvc/db1*"},
 		{"kerberos-spraying", series(3, 0, refused+"#"), refused + "9", "user9", "user1"},
 		{"kerberos-spraying", series(3, 0, refused+"#"), refused + "9", "wrong_password", "other_failure"},
+		{"account-modification", nil, rpcCall + "samr.SamrSetInformationUser2 fengsui.dcerpc.req.stub_data_size=59", "59", "28"},
+		{"account-modification", nil, unboundReset, "557", "600"},
+		{"remote-driven-inside", nil, pcToServer + "fengsui.tunnel.sign=driven destination.port=2404", "driven", "driven " + industrial},
+		{"remote-driven", nil, outward + industrial + " fengsui.tunnel.sign=driven destination.port=443", "443", "2404"},
+		{"reverse-tunnel", nil, outward + "fengsui.tunnel.sign=reversed fengsui.tunnel.inner=ssh destination.port=4334", "45.", "10."},
+		{"web-shell-commands", series(1, 0, handler+"c=whoami"), handler + "c=ipconfig", "c=ipconfig", "f=ipconfig.txt"},
+		{"web-scan", series(24, 0, npm+"#"), npm + "x", "45.", "10."},
 		{"kerberos-enumeration", series(14, 0, logon+"#"), logon + "99", "99", "1"},
 		{"service-ticket-sweep", series(7, 0, ticket+"#"), ticket + "99", "MSSQLSvc", "cifs"},
 	} {
@@ -127,5 +141,16 @@ func TestAManagementServerMakesOneFindingADayUntilItIsUsual(t *testing.T) {
 	want := "[destination.ip 10.1.0.201 is not yet usual]" + finding
 	if got := play(detectorFor(t, shipped, "wmi-execution", memory), newTarget, newSource); got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestReplicationIsExcusedByHistory(t *testing.T) {
+	const call = rpcCall + "drsuapi.DRSGetNCChanges"
+	d := detectorFor(t, read(t, AllShipped), "replication-new-source", &Memory{})
+	if got := play(d, series(9, day, call)...); got != "" {
+		t.Errorf("the usual partner: got %q, want no alert", got)
+	}
+	if play(d, at(9*day, strings.Replace(call, "0.1", "0.7", 1))) == "" {
+		t.Error("a new source: got no alert, want one")
 	}
 }

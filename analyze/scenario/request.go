@@ -120,6 +120,10 @@ func (v *eventView) asksForPackage(urlPath string) bool {
 	if strutil.ContainsAny(urlPath, mirrorMarks...) {
 		return true
 	}
+	// Any scanner can borrow the name, so it counts only for the site's own hosts.
+	if v.outside(v.address(event.SourceIP)) {
+		return false
+	}
 	agent := strings.ToLower(v.Text(event.UserAgentOriginal))
 	return !strings.HasSuffix(urlPath, "/") &&
 		slices.ContainsFunc(bareNameClients, func(client string) bool { return strings.HasPrefix(agent, client) })

@@ -37,15 +37,16 @@ type State struct {
 	// position is the number of TCP bytes, or of segments of KCP (a reliable transport over UDP), seen in each
 	// direction. It is used to ignore retransmissions.
 	position      [2]uint32
-	openings      openingState    // the first request and reply of a protocol that the flow carries
 	mux           muxState        // recognises the stream multiplexers yamux and smux
+	openings      openingState    // the first request and reply of a protocol that the flow carries
 	sizes         sizeHistory     // recognises a SOCKS handshake by the sizes of its messages
 	sshRecords    sshRecordState  // recognises an SSH handshake inside encryption, also by sizes
 	sshFrames     sshRecordState  // the same if each message is in a WebSocket frame
 	sshChannel    sshChannelState // detects remote port forwarding in SSH
 	commands      commandState    // counts shell commands that one side sends and the other answers
-	reported      uint16          // a bit for each Sign
-	packets       uint8           // packets with new data; stops at its maximum
+	industrial    industrialState
+	reported      uint16 // a bit for each Sign
+	packets       uint8  // packets with new data; stops at its maximum
 	socksFindings uint8
 	starts        [2]startKind // by direction
 	isKCP         bool
@@ -149,6 +150,10 @@ func (o *Observer) observeData(s *State, p *packet.Packet, f *flow.Flow, dir flo
 	}
 	if s.turns.add(p.Time, dir, newBytes, f.App == flow.AppSSH) {
 		o.reportDriven(s, f)
+	}
+	beginsPolledMessage := s.turns.starter == flow.ToClient && !s.turns.isFirstBurst && s.turns.bytes[dir] == newBytes
+	if beginsPolledMessage && isUnparsed(f) {
+		s.industrial.add(data)
 	}
 	// The client appears to serve a session, such as a remote desktop. Over SSH, an ordinary upload to a slow program
 	// can look the same, so SSH is instead checked below for channels that the server opened.
@@ -270,7 +275,7 @@ func (o *Observer) readUnparsed(s *State, f *flow.Flow, dir flow.Direction, data
 	}
 	// Standby means that the client sent almost nothing, waited, and then answered with much random-looking data.
 	if dir == flow.ToServer && s.turns.isAnswerAfterStandby() && looksRandom(data) {
-		o.report(s, f, Standby, "")
+		o.report(s, f, Standby, s.industrial.protocol())
 	}
 }
 
@@ -321,7 +326,7 @@ func (o *Observer) readSOCKSSizes(s *State, f *flow.Flow, dir flow.Direction) {
 // replies.
 func (o *Observer) reportDriven(s *State, f *flow.Flow) {
 	if s.knowsRoles && (isUnparsed(f) || isEncryptedOrFramed(f.App)) {
-		o.report(s, f, Driven, "")
+		o.report(s, f, Driven, s.industrial.protocol())
 	}
 }
 

@@ -552,3 +552,20 @@ func FuzzCarriers(f *testing.F) {
 		}
 	})
 }
+
+func TestPolledStations(t *testing.T) {
+	polls := []int{16, 64, 32, 896, 48, 1280}
+	iec104 := func(size int) string { return strings.Repeat("\x68\x0e"+strings.Repeat("\x00", 14), size/16) }
+	modbus := func(size int) string { return strings.Repeat("\x00\x07\x00\x00\x00\x0a\x01\x03abcdefgh", size/16) }
+	opcUA := func(size int) string {
+		return string(binary.LittleEndian.AppendUint32([]byte("MSGF"), uint32(size))) + strings.Repeat("\x00", size-8)
+	}
+	runCases(t, []testCase{
+		{"IEC 104", "driven tcp iec104", func(tr *traffic) { tr.up(iec104(16)).commands(iec104, polls...) }},
+		{"Modbus behind a modem", "driven tcp modbus", func(tr *traffic) { tr.up("modem 17").commands(modbus, polls...) }},
+		{"OPC UA", "driven tcp opcua", func(tr *traffic) { tr.up(opcUA(32)).commands(opcUA, polls...) }},
+		{"a shell after one poll", "driven tcp", func(tr *traffic) {
+			tr.up(iec104(16)).commands(iec104, 16, 64).commands(tr.random, 7, 60, 9, 900)
+		}},
+	})
+}

@@ -89,6 +89,23 @@ var administrationDescriptions = map[string]description{
 				"That is usually the step before running it. The source does not usually administer the target.",
 		},
 	},
+	"tool-pipe": {
+		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,
+		proves: attackerIsSuspect(evidence.Attacking),
+		meaning: builtin.Text{
+			ZH: "来源打开的管道名属于已知的远控框架、凭据窃取工具或后门。",
+			EN: "The source opened a pipe whose name belongs to a known control framework, password stealer or backdoor.",
+		},
+	},
+	"remote-shell-pipe": {
+		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "来源打开了 PsExec 一类工具传送命令的管道。该来源平时不这样管理目标。",
+			EN: "The source opened a pipe through which a tool like PsExec passes commands, on a target that it does not " +
+				"usually administer.",
+		},
+	},
 	"desktop-shadowing": {
 		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,
 		proves: &evidence.Proof{Kind: evidence.RemoteExecution},

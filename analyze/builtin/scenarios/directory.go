@@ -132,6 +132,24 @@ var directoryDescriptions = map[string]description{
 				"administer. Intruders keep their access in this way.",
 		},
 	},
+	"account-modification": {
+		category: "spreading", victim: alert.SideDestination, advice: askTheAdministrators,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "来源直接设置了账户的口令、口令散列或属性，入侵者以此接管账户。该来源平时不这样管理目标。",
+			EN: "The source set the password, the hash or the settings of an account on a target that it does not usually " +
+				"administer. Intruders take over accounts in this way.",
+		},
+	},
+	"replication-new-source": {
+		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
+		proves: attackerIsSuspect(evidence.CredentialTheft),
+		meaning: builtin.Text{
+			ZH: "此前不参与复制的主机请求了目录数据，其中可含全部口令散列。新增的域控制器也会触发。",
+			EN: "A host that took no part in replication has asked for the directory, which may include all password " +
+				"hashes. A new controller does so too.",
+		},
+	},
 	"delegation-change": {
 		category: "spreading", victim: alert.SideDestination, advice: recoverTheDomain,
 		proves: attackerIsSuspect(evidence.CredentialTheft),
@@ -193,9 +211,19 @@ var directoryDescriptions = map[string]description{
 		outcome: alert.OutcomeAttempt,
 		proves:  attackerIsSuspect(evidence.Attacking),
 		meaning: builtin.Text{
-			ZH: "同一来源在几秒内为四个账户提交了错误的口令。每个账户只试一两次，可以避免账户被锁定。",
-			EN: "Within seconds, one source gave wrong passwords for four accounts. Trying each account only once or " +
+			ZH: "同一来源在几秒内尝试四个账户均被拒绝。每个账户只试一两次，可以避免账户被锁定。",
+			EN: "Within seconds, one source was refused for four accounts. Trying each account only once or " +
 				"twice avoids locking it.",
+		},
+	},
+	"kerberos-sprayed": {
+		category: "spreading", victim: alert.SideDestination, advice: askTheOwner,
+		outcome: alert.OutcomeSucceeded,
+		proves:  attackerIsSuspect(evidence.CredentialTheft),
+		meaning: builtin.Text{
+			ZH: "同一来源在几秒内尝试多个账户被拒，随后取得了一个账户的票据，其口令可能已被猜中。",
+			EN: "Within seconds, one source was refused for several accounts, and then got the ticket of one. Its password" +
+				" may have been guessed.",
 		},
 	},
 	"kerberos-enumeration": {

@@ -226,6 +226,15 @@ var loginDescriptions = map[string]description{
 				"people behind one address can look the same.",
 		},
 	},
+	"windows-service-guessing": {
+		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeAttempt, advice: stopGuessing,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "同一来源在短时间内五次登录失败。保存了旧口令的连接池首次连接时也可能触发。",
+			EN: "One client failed five times in quick succession. So may a pool of connections when it first tries an old" +
+				" password.",
+		},
+	},
 	"weak-password-guessed": {
 		category: "login", victim: alert.SideDestination, outcome: alert.OutcomeSucceeded, advice: askTheOwner,
 		proves: victimIsSuspect(evidence.AccountTakeover),

@@ -104,6 +104,11 @@ func (l *loginLog) addIrregular(count int, lines string) *loginLog {
 // check runs the shipped scenarios over the log, and compares the sorted names of those that alert.
 func (l *loginLog) check(t *testing.T, name, want string) {
 	t.Helper()
+	l.checkCategory(t, "login", name, want)
+}
+
+func (l *loginLog) checkCategory(t *testing.T, category, name, want string) {
+	t.Helper()
 	model, err := dnswatch.Shipped()
 	if err != nil {
 		t.Fatal(err)
@@ -113,7 +118,7 @@ func (l *loginLog) check(t *testing.T, name, want string) {
 		t.Fatal(err)
 	}
 	var names []string
-	list := slices.DeleteFunc(List(nil), func(s *scenario.Scenario) bool { return descriptions[s.Name].category != "login" })
+	list := slices.DeleteFunc(List(nil), func(s *scenario.Scenario) bool { return descriptions[s.Name].category != category })
 	detector := scenario.NewDetector(list, scenario.Site{Inside: netip.Addr.IsPrivate}, model, &scenario.Memory{})
 	evaluator := detector.NewJudge(func(a *alert.Alert) { names = append(names, a.Rule) })
 	isSelected := detector.NewFilter()

@@ -52,6 +52,15 @@ var scanDescriptions = map[string]description{
 			EN: "An inside machine tried the same port on many outside addresses without success, as bots and worms do.",
 		},
 	},
+	"outbound-udp-scan": {
+		category: "spreading", victim: alert.SideSource, advice: isolateTheHost,
+		proves: victimIsSuspect(evidence.Attacking), sourceOnly: true,
+		meaning: builtin.Text{
+			ZH: "内部主机向大量外部地址的同一 UDP 端口发送请求且均无应答，常见于僵尸网络和蠕虫。",
+			EN: "An inside machine sent unanswered datagrams to the same port of many outside addresses, as bots and worms" +
+				" do.",
+		},
+	},
 	"web-scan": {
 		category: "scan", victim: alert.SideDestination, outcome: alert.OutcomeFailed, advice: checkTheScanner,
 		proves: attackerIsSuspect(evidence.Attacking),

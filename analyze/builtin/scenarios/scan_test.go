@@ -71,3 +71,18 @@ func TestScans(t *testing.T) {
 		{"an administrator", "", repeatTCP(len(sought), 0, func(i int) []string { return requestPage("GET", sought[i], "200 OK") })},
 	})
 }
+
+func TestOutboundUDPSweeps(t *testing.T) {
+	sweep := func(port uint16, pause time.Duration, messages ...string) func(*recording) {
+		return func(r *recording) {
+			r.repeat(80, pause, func(i int) { r.between("10.1.1.10", fmt.Sprintf("45.%d.7.9", i)).sendUDP(port, messages...) })
+		}
+	}
+	checkTrafficCases(t, []trafficCase{
+		{"routers", "outbound-udp-scan", sweep(53413, 0, ">?")},
+		{"time servers, slowly", "outbound-udp-scan", sweep(123, 2*time.Second, ">?")},
+		{"answered", "", sweep(5060, 0, ">?", "<!")},
+		{"a resolver without an uplink", "", sweep(53, 0, ">?")},
+		{"BitTorrent", "", sweep(8999, 0, ">d1:ad2:id20:abcdefghij0123456789e1:q4:ping1:t2:aa1:y1:qe")},
+	})
+}

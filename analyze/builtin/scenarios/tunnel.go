@@ -106,6 +106,15 @@ var tunnelDescriptions = map[string]description{
 				"server.",
 		},
 	},
+	"industrial-polling": {
+		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
+		proves: nothing, noAttack: true,
+		meaning: builtin.Text{
+			ZH: "主机连接对端后，由对端用工控协议轮询。子站主动连接主站时即如此，请核实对端是否为本单位的主站。",
+			EN: "A host called a server, which then polled it in an industrial protocol. Stations that dial their control " +
+				"centre do so. Check that the centre is yours.",
+		},
+	},
 	"remote-driven-named": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
 		proves: nothing,

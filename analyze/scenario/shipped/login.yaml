@@ -128,7 +128,8 @@ steps:
 - match: &submitted
     posted: {http.request.method: POST, url.path|re|i: '(log[_-]?[io]n|sign[_-]?in|j_security_check|xmlrpc)[a-z]*(\.[a-z]+)?/?$'}
     polled: {url.path|contains: [qrcode, islogin, loginstat]}
-    condition: posted and not polled
+    cut: {url.path|contains: [../, ;, '%2e']} # the server drops the part that names the poll
+    condition: posted and (cut or not polled)
   bucket: {holds: 30, leak: 10s}
 ---
 scenario: web-login-burst

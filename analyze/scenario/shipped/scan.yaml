@@ -8,6 +8,8 @@ steps:
 - match:
   - {network.transport: tcp, source.packets|lte: 3, destination.port|lt: 32768}
   - {network.transport: udp, destination.packets: 0, source.port|gt: 1024, destination.port|lt: 10000}
+  # A scanner may send from the port of a service, but no answer goes to such a low port.
+  - {network.transport: udp, destination.packets: 0, destination.port|lt: 512}
   - {network.transport: [tcp, udp], event.type: denied, destination.port|lt: 32768}
   bucket: {holds: 25, leak: 1m, distinct: destination.port}
 ---
@@ -149,3 +151,26 @@ steps:
     condition: unanswered and not usual
   direction: outbound
   bucket: {holds: 20, leak: 30s, distinct: destination.ip}
+---
+scenario: outbound-udp-scan
+title: An inside machine scans the internet by UDP
+title_zh: 内网主机对外 UDP 扫描
+level: high
+stage: movement
+techniques: [T1046]
+by: [source.ip, destination.port]
+quiet: 12h
+steps:
+# Resolvers, browsers, calls, traceroute and peer-to-peer programs leave many datagrams unanswered on these ports.
+# A scanner cannot move to one of them, because the service that it looks for fixes the port.
+- match:
+    unanswered: {network.transport: udp, destination.packets: 0}
+    usual:
+    - destination.port: [53, 443, 3478, 4672, 15000, 17788, 30303, 41641, 51413]
+    - {destination.port|gte: 6881, destination.port|lte: 6999}
+    - {destination.port|gte: 27015, destination.port|lte: 27050}
+    - {destination.port|gte: 33434, destination.port|lte: 33534}
+    - network.protocol: bittorrent-dht
+    condition: unanswered and not usual
+  direction: outbound
+  bucket: {holds: 40, leak: 5s, distinct: destination.ip}

@@ -12,6 +12,8 @@ steps:
     reputation: # virus scanners and mail filters do it by design
       dns.question.name|endswith: [.sophosxl.net, .mcafee.com, .e5.sk, .spamhaus.org, .spamhaus.net, .cymru.com, .senderbase.org,
         .trendmicro.com, .barracudabrts.com, .surbl.org, .uribl.com, .rspamd.com]
-    multicast: {destination.port: [5353, 5355]}
+    multicast:
+      destination.port: [5353, 5355]
+      destination.ip|cidr: [224.0.0.0/3, 10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 169.254.0.0/16, 'fc00::/6']
     condition: asked and not multicast and not reputation
   dns: tunnel

@@ -26,7 +26,9 @@ var roundGaps = []time.Duration{2 * time.Second, 10 * time.Second}
 // allows none.
 type allowance struct {
 	maxRoundSize int
-	minInterval  time.Duration // from the start of a round to that of the next
+	// maxFirstRoundSize is a lower limit for a client that has not yet shown a timer, or 0.
+	maxFirstRoundSize int
+	minInterval       time.Duration // from the start of a round to that of the next
 	// mayBeIrregular accepts any interval of a minute or more, as when a mapped drive connects whenever it is used.
 	mayBeIrregular bool
 }
@@ -44,16 +46,21 @@ func allowanceFor(e *event.Event, c *Context, user string, isKnown bool) allowan
 	isSuperuser := slices.Contains(superusers, strings.ToLower(trimDomain(user)))
 	logonType := e.TextOf("winlog.event_data.LogonType")
 	isTaskOrService := logonType == "4" || logonType == "5"
-	isDatabaseLog := e.Text(event.LogsourceCategory) == "database" || e.Text(event.LogsourceProduct) == "mssql"
+	isSQLServer := e.Text(event.LogsourceProduct) == "mssql" || strings.HasPrefix(e.Text(event.WinlogProviderName), "MSSQL")
+	isDatabaseLog := e.Text(event.LogsourceCategory) == "database"
 	// A password that was changed leaves a client with neither an unknown account nor an empty password.
 	isOtherFault := e.Text(event.EventReason) == "unknown account" ||
 		bytes.Contains(e.FindRaw(event.EventOriginal), []byte("(using password: NO)"))
 	switch {
 	case c.IsOutside, c.Address == "" && workstationOf(e) == "" && !isTaskOrService:
 		return allowance{}
+	case isWindowsSSH(e) && (isKnown || !isSuperuser): // unlike Windows' own clients, ssh tries three times at most
+		return allowance{maxRoundSize: 3, minInterval: defaultAllowance.minInterval}
+	case isSQLServer && !isOtherFault && (!isKnown || isSuperuser):
+		return allowance{maxRoundSize: 12, maxFirstRoundSize: 4, minInterval: 4 * time.Second}
 	case isOtherFault && !isSuperuser:
 		return defaultAllowance
-	case isDatabaseLog && !isOtherFault: // a pool opens all its connections at once, and often as the superuser
+	case (isDatabaseLog || isSQLServer) && !isOtherFault: // a pool opens all its connections at once, and often as the superuser
 		return allowance{maxRoundSize: 12, minInterval: 4 * time.Second, mayBeIrregular: isKnown && !isSuperuser}
 	case isKnown, isTaskOrService:
 		return allowance{maxRoundSize: 12, minInterval: 8 * time.Second, mayBeIrregular: !isSuperuser}
@@ -65,6 +72,12 @@ func allowanceFor(e *event.Event, c *Context, user string, isKnown bool) allowan
 		return allowance{maxRoundSize: 6, minInterval: 8 * time.Second}
 	}
 	return defaultAllowance
+}
+
+// isWindowsSSH reports whether a Windows event is about a login to OpenSSH.
+func isWindowsSSH(e *event.Event) bool {
+	return e.Text(event.WinlogProviderName) == "OpenSSH" ||
+		strings.Contains(strings.ToLower(e.TextOf("winlog.event_data.ProcessName")), `\sshd`)
 }
 
 // classify judges the last of an account's failures, which are given by their times in order.
@@ -99,6 +112,9 @@ func splitRounds(times []time.Time, gap time.Duration) (rounds []round) {
 
 func (a allowance) classifyRounds(rounds []round, failures int) Repetition {
 	if rounds[len(rounds)-1].size > a.maxRoundSize {
+		return Guess
+	}
+	if len(rounds) == 1 && a.maxFirstRoundSize > 0 && rounds[0].size > a.maxFirstRoundSize {
 		return Guess
 	}
 	// intervals leaves out those after a round that was too large, or that was followed too soon.

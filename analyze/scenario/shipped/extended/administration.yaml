@@ -144,3 +144,41 @@ quiet: 24h
 steps:
 - match: {fengsui.rpc.operation: SessEnvPublicRpc.RpcShadow2}
   habit: {of: destination.ip, learn_days: 0, remember: 1024}
+---
+scenario: tool-pipe
+title: The named pipe of an attack tool was opened
+title_zh: 打开攻击工具的命名管道
+level: high
+stage: movement
+techniques: [T1021.002, T1570]
+by: [source.ip, destination.ip]
+steps:
+- match:
+    opened: {fengsui.smb.command: [SMB2_COMMAND_CREATE, SMB1_COMMAND_NT_CREATE_ANDX]}
+    # The share is unknown if the connection is older than the capture.
+    pipes: [{fengsui.smb.share|endswith: IPC$}, {fengsui.smb.share: null}]
+    named:
+    # These are the defaults of control frameworks.
+    - fengsui.smb.filename|re|i: '^\\?(pipe\\)?((msagent|status|postex|postex_ssh)_[0-9a-f]{2,4}|msse-\d+-server|gruntsvc|msf-pipe|meterpreter\w*|demon_pipe|jaccdpqnvbrrxlaf|poshms|merlinpipe)$'
+    # Published profiles add a random tail to the name of a system pipe, or borrow one that is only ever opened locally.
+    - fengsui.smb.filename|re|i: '^\\?(pipe\\)?((wkssvc|srvsvc|ntsvcs|scerpc|spoolss|searchtextharvester|dsernamepipe|win_svc)[_-]?[0-9a-f]{2,8}|mypipe-[fh][0-9a-f]{2}|windows\.update\.manager[0-9a-f]+|mojo\.\d+\.\d+\.\w+)$'
+    # These tools steal passwords and tokens. The last form makes a service connect to an imitation of its own pipe.
+    - fengsui.smb.filename|re|i: '^\\?(pipe\\)?((lsadump|cachedump|pwdump|wceservicepipe|mimikatz|kekeo_tsssp_endpoint|imposecost|imposingcost|(rogue|juicy|god|sweet)potato)[\w-]*|[\w{}-]+\\pipe\\(spoolss|srvsvc|epmapper))$'
+    # These belong to remote shells and to known backdoors.
+    - fengsui.smb.filename|re|i: '^\\?(pipe\\)?(remcom_\w+|xcmd_\w+|isapi_(http|dg2?)|sdlrpc|atctl|iehelper|pcheap_reuse|namepipe_morewindows)$'
+    condition: opened and pipes and named
+---
+scenario: remote-shell-pipe
+title: The pipe of a remote shell was opened by a host that does not usually do so
+title_zh: 非常用管理来源打开远程命令行工具的管道
+stage: movement
+techniques: [T1021.002, T1569.002]
+by: [source.ip]
+quiet: 24h
+steps:
+- match:
+    opened: {fengsui.smb.command: [SMB2_COMMAND_CREATE, SMB1_COMMAND_NT_CREATE_ANDX]}
+    pipes: [{fengsui.smb.share|endswith: IPC$}, {fengsui.smb.share: null}]
+    named: {fengsui.smb.filename|re|i: '^\\?(pipe\\)?((psexe|paexec|csexec|ahexec|winexe)[\w-]*|pshost\.\d+\..*|[^\\]+[_-]std(in|out|err)\w*)$'}
+    condition: opened and pipes and named
+  habit: {of: destination.ip, learn_days: 0, remember: 1024}

@@ -191,6 +191,47 @@ steps:
     fengsui.ldap.request.modify_request.object|re|i: '^cn=[^,]*(admin|operators|remote )[^,]*,'
   habit: {of: destination.ip, learn_days: 0, remember: 1024}
 ---
+scenario: account-modification
+title: An account's password or settings were set by a host that does not usually do so
+title_zh: 非常用管理来源通过 SAMR 设置账户口令或属性
+stage: foothold
+techniques: [T1098]
+by: [source.ip]
+quiet: 24h
+steps:
+# The sizes also show when a call is encrypted. A hash needs 56 bytes, and a password, which signature 9106043 reports,
+# over 535. A computer that joins the domain sets only its password and its flags, which are shorter than a hash.
+- match:
+    set: {fengsui.rpc.operation|startswith: samr.SamrSetInformationUser}
+    hash:
+    - {fengsui.dcerpc.req.stub_data_size|gte: 56, fengsui.dcerpc.req.stub_data_size|lte: 535}
+    - {fengsui.smb.dcerpc.req.stub_data_size|gte: 56, fengsui.smb.dcerpc.req.stub_data_size|lte: 535}
+    # If the bind was not seen, a reset is known by its number and by the fixed sizes of the request and the answer.
+    unbound:
+    - fengsui.dcerpc.interfaces.uuid|exists: false
+      fengsui.dcerpc.opnum: [37, 58]
+      fengsui.dcerpc.req.stub_data_size: &resetSizes [57, 59, 539, 541, 555, 557]
+      fengsui.dcerpc.res.stub_data_size: 4
+    - fengsui.smb.dcerpc.interfaces.uuid|exists: false
+      fengsui.smb.dcerpc.opnum: [37, 58]
+      fengsui.smb.dcerpc.req.stub_data_size: *resetSizes
+      fengsui.smb.dcerpc.res.stub_data_size: 4
+    condition: (set and hash) or unbound
+  habit: {of: destination.ip, learn_days: 0, remember: 1024}
+---
+scenario: replication-new-source
+title: A controller was asked to replicate by a host that has never done so
+title_zh: 新的来源向域控制器请求复制
+level: high
+stage: credentials
+techniques: [T1003.006]
+by: [destination.ip]
+quiet: 24h
+steps:
+# The signatures take a client for a controller by the name in its ticket, for which any account may ask.
+- match: {fengsui.rpc.operation: drsuapi.DRSGetNCChanges}
+  habit: {of: source.ip}
+---
 scenario: delegation-change
 title: Delegation or permissions were changed by a host that does not usually do so
 title_zh: 非常用管理来源修改委派、登录密钥或目录权限
@@ -292,8 +333,30 @@ techniques: [T1110.003]
 by: [source.ip]
 steps:
 # In a small domain, a spray ends before it has tried the ten accounts that password-spraying waits for.
-- match: {network.protocol: krb5, fengsui.login.result: wrong_password}
+# Its list of names is a guess too, so unknown and disabled accounts count.
+- match: &kerberosRefusal
+  - {network.protocol: krb5, fengsui.login.result: [wrong_password, unknown_user]}
+  - {fengsui.krb5.failed_request: KRB_AS_REQ, fengsui.krb5.error_code|contains: CLIENT_REVOKED}
+  - {winlog.event_id: [4768, 4771], event.reason|startswith: [wrong password, unknown account, account disabled]}
   bucket: {holds: 4, leak: 5s, distinct: user.name}
+---
+scenario: kerberos-sprayed
+title: Kerberos issued a ticket after it had refused several accounts
+title_zh: Kerberos 口令喷洒后登录成功
+level: high
+stage: execution
+techniques: [T1110.003, T1078.002]
+by: [source.ip]
+within: 2m
+steps:
+- match: *kerberosRefusal
+  bucket: {holds: 4, leak: 5s, distinct: user.name}
+- match:
+    issued:
+    - {network.protocol: krb5, fengsui.login.result: success}
+    - {winlog.event_id: 4768, event.outcome: success}
+    machine: {user.name|endswith: $}
+    condition: issued and not machine
 ---
 scenario: kerberos-enumeration
 title: A host asked for the tickets of many accounts

@@ -10,8 +10,9 @@ steps:
 - match:
     reversed: {fengsui.tunnel.sign: reversed}
     by_design:
-    - destination.port: [4334, 4335, 4336] # network devices call their controller (RFC 8071)
-    - source.port: [20, 989] # active FTP
+    # Network devices call their controller (RFC 8071). An intruder picks the port, so the controller must be private.
+    - {destination.port: [4334, 4335, 4336], destination.ip|cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, 'fc00::/7']}
+    - {source.port: [20, 989], fengsui.tunnel.inner: tls} # active FTP
     condition: reversed and not by_design
 ---
 scenario: protocol-tunnel
@@ -93,7 +94,12 @@ techniques: [T1572, T1573]
 by: [source.ip, destination.ip]
 quiet: 24h
 steps:
-- match: &driven {fengsui.tunnel.sign: [driven, standby], destination.domain: null}
+- match:
+    driven: &driven {fengsui.tunnel.sign: [driven, standby], destination.domain: null}
+    # A driven connection has an inner protocol if every request and answer has the frames of industrial control.
+    industrial: &industrial {fengsui.tunnel.inner|exists: true}
+    registered: {destination.port: [102, 502, 2404, 4059, 4712, 4840, 5007, 5094, 9600, 11740, 20000, 44818, 48898]}
+    condition: driven and not (industrial and registered)
   direction: outbound
 ---
 # Management servers drive their agents too, so each server is reported once a week, however many hosts it has.
@@ -106,8 +112,26 @@ techniques: [T1572, T1090.001]
 by: [destination.ip, destination.port]
 quiet: 168h
 steps:
-- match: *driven
+- match:
+    driven: *driven
+    industrial: *industrial
+    condition: driven and not industrial
   direction: internal
+---
+# An intruder can imitate the frames, so each new centre stays on record, and tunnel-pivot counts its connections.
+scenario: industrial-polling
+title: A host is polled in an industrial protocol by a server that it has called
+title_zh: 主机连接对端后接受工控协议轮询
+level: low
+techniques: [T1571]
+by: [source.ip]
+quiet: 24h
+steps:
+- match:
+    driven: *driven
+    industrial: *industrial
+    condition: driven and industrial
+  habit: {of: destination.ip, learn_days: 0}
 ---
 scenario: remote-driven-named
 title: A named outside service drives a connection that a host opened

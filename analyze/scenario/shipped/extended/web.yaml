@@ -110,6 +110,8 @@ steps:
 - match: &commands
     stored: *stored
     handler: *handler
+    # An intruder names the script, so a handler's name excuses only what may be the name of a file.
+    bare: {url.query|re|i: '=(whoami|ifconfig|ipconfig|systeminfo|tasklist)($|&)|=(cat|ls|ps|uname|netstat)(\+|%20| )(-|/|%2f)|(^|&)(cmd|exec)=(id|pwd)($|&)'}
     command:
     - url.query|re|i: '=(whoami|uname|ifconfig|ipconfig|netstat|systeminfo|tasklist)\b|=(cat|ls|ps|wget|curl|net)(\+|%20| )'
     - url.query|re|i: '(^|&)(c|cmd|command|exec)=(id|ls|pwd|dir|hostname)($|&)'
@@ -117,7 +119,7 @@ steps:
         'ls -l', 'cat /', 'ps -e', 'ps aux', 'wget ', 'curl ', /bin/sh, /bin/bash, 'cmd /c', powershell, 'system(', shell_exec]
     # These are id, ls, pwd and dir in Base64, and the start of a list of arguments in JSON.
     - url.query|re: '=(aWQ|bHM|cHdk|ZGly|WyJ[\w%+/]+)(=|%3[dD])*($|&)'
-    condition: stored and command and not handler
+    condition: stored and (bare or (command and not handler))
   bucket: {holds: 2, leak: 1h, distinct: url.query}
 ---
 scenario: web-shell-answers

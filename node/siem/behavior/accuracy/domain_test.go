@@ -25,6 +25,10 @@ func (o *office) writeFile(from, to, path string) {
 	o.add("smb", from, to, 445, event.SMBCommand, "SMB2_COMMAND_WRITE", event.FilePath, path)
 }
 
+func (o *office) openPipe(from, to, name string) {
+	o.add("smb", from, to, 445, event.SMBCommand, "SMB2_COMMAND_CREATE", event.SMBFilename, name)
+}
+
 func (o *office) postToWindows(from, to, path string) {
 	o.add("http", from, to, 5985, event.HTTPRequestMethod, "POST", event.URLPath, path, event.HTTPResponseStatusCode, 200)
 }
@@ -135,6 +139,20 @@ func (o *office) attackDomain(name string, n int) {
 		o.every(slow/50, 6, func(i int) {
 			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, "wrong_password", event.UserName, person(i))
 		})
+	case "kerberos-sprayed":
+		results := []string{"unknown_user", "wrong_password", "unknown_user", "unknown_user", "wrong_password", "success"}
+		o.every(slow/50, len(results), func(i int) {
+			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, results[i], event.UserName, person(i))
+		})
+	case "account-modification":
+		o.add("dcerpc", me, controller, 49667, event.RPCOperation, "samr.SamrSetInformationUser2", event.DCERPCReqStubDataSize, 59)
+	case "replication-new-source":
+		o.every(24*3600, 9, func(int) { o.call(secondController, target, "drsuapi.DRSGetNCChanges") })
+		o.call(me, target, "drsuapi.DRSGetNCChanges")
+	case "tool-pipe":
+		o.openPipe(me, target, pick("msagent_4f", "ntsvcs_a1", "lsadump", "msf-pipe", "updates"))
+	case "remote-shell-pipe":
+		o.openPipe(me, target, pick("PSEXESVC", "svc-PC1-7-stdin", "ahexec"))
 	case "delegation-change":
 		o.add("ldap", me, controller, 389, event.LDAPRequestModifyRequestAttributes,
 			pick("msDS-AllowedToActOnBehalfOfOtherIdentity", "msDS-KeyCredentialLink", "ntsecuritydescriptor"))

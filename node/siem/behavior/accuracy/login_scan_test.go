@@ -25,6 +25,8 @@ func (o *office) attackLogin(name string, n int) {
 		o.every(slow/4, 200, func(int) { o.parsedLogin(foe, gateway, "admin", wrongPassword, event.LoginAutoRetry, "true") })
 	case "old-password":
 		o.every(20*float64(n+1), 30, func(int) { o.login(desk(n), person(n), "failure") })
+	case "windows-service-guessing":
+		o.every(slow/20, 6, func(int) { o.parsedLogin(foe, database, "sa", wrongPassword, event.WinlogProviderName, "MSSQLSERVER") })
 	case "password-sweep":
 		o.every(slow/4, 30, func(i int) { o.parsedLogin(foe, desk(i), "admin", wrongPassword) })
 	case "user-enumeration":
@@ -77,6 +79,12 @@ func (o *office) attackNetwork(name string, n int) {
 		o.every(slow/200, 100, func(i int) {
 			o.add("flow", me, desk(20+i), 137, event.NetworkTransport, "udp", event.DestinationPackets, 0)
 		})
+	case "outbound-udp-scan":
+		o.every(slow/100, 100, func(i int) {
+			o.add("flow", me, fmt.Sprint("203.0.113.", i), 5060, event.NetworkTransport, "udp", event.DestinationPackets, 0)
+		})
+	case "industrial-polling":
+		o.add("tunnel", me, foe, 2404, event.TunnelSign, "driven", event.TunnelInner, "iec104")
 	case "web-vulnerability-scan":
 		paths := []string{"/www.zip", "/a", "/.git/HEAD", "/db.sql", "/phpmyadmin/", "/.env", "/web.config", "/index.bak"}
 		o.every(slow/10, len(paths), func(i int) { o.http(foe, "GET", paths[i], "", 404) })
