@@ -68,6 +68,7 @@ func TestPasswordGuessingInWindowsLogs(t *testing.T) {
 	const (
 		li, many, address = "TargetUserName=li", "TargetUserName=user#", "IpAddress=::ffff:192.0.2.9"
 		wrong, guessing   = "Status=0xc000006a", "password-burst password-guessing"
+		atService         = guessing + " windows-service-guessing"
 		sshFailure        = "payload=Failed password for li from 192.0.2.9 port 5 ssh2"
 	)
 	security := func(count int, id uint16, values ...string) []evtxtest.Event {
@@ -89,11 +90,11 @@ func TestPasswordGuessingInWindowsLogs(t *testing.T) {
 	}{
 		{"logons", failed, guessing},
 		{"Kerberos passwords", security(20, 4771, li, address, "Status=0x18"), guessing},
-		{"Kerberos accounts", security(20, 4768, many, address, "Status=0x6"), guessing + " password-spraying"},
-		{"SQL Server", sqlFailures("Password did not match."), guessing},
-		{"SQL Server's audit", sqlAudit("LGIF"), guessing},
+		{"Kerberos accounts", security(20, 4768, many, address, "Status=0x6"), "kerberos-spraying " + guessing + " password-spraying"},
+		{"SQL Server", sqlFailures("Password did not match."), atService},
+		{"SQL Server's audit", sqlAudit("LGIF"), atService},
 		{"a statement in that audit", sqlAudit("EX"), ""},
-		{"OpenSSH", repeatEvent(20, "OpenSSH", 4, sshFailure), guessing},
+		{"OpenSSH", repeatEvent(20, "OpenSSH", 4, sshFailure), atService},
 		{"no address", security(20, 4625, li, "IpAddress=-", wrong), "account-burst account-guessing"},
 		{"changing workstations", validations, "account-guessing"},
 		{"one workstation", security(10, 4776, many, "Workstation=PC09", wrong), "workstation-spraying"},
