@@ -1,7 +1,6 @@
 package correlate
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 )
@@ -84,23 +83,25 @@ const (
 // stages.
 var stageByClassOrTechnique = invertLists(map[Stage]string{
 	Reconnaissance: "Attempted Information Leak|Information Leak|Detection of a Network Scan|access to a potentially vulnerable web application|" +
-		"reconnaissance|T1046|T1590|T1592|T1595",
+		"reconnaissance|T1046|T1590|T1592|T1595|T1681|T1682",
 	Access: "Attempted User Privilege Gain|Attempted Administrator Privilege Gain|Unsuccessful User Privilege Gain|Web Application Attack|" +
 		"Executable code was detected|Exploit Kit Activity Detected|Known client side exploit attempt|Known malicious file or file based exploit|" +
 		"Attempt to login by a default username and password|An attempted login using a suspicious username was detected|" +
-		"Possible Social Engineering Attempted|Attempted Denial of Service|initial_access|T1078|T1110|T1133|T1189|T1190|T1566",
-	Execution:  "Successful User Privilege Gain|Successful Administrator Privilege Gain|execution|T1047|T1059|T1106|T1203|T1204|T1569",
-	Foothold:   "persistence|T1037|T1053|T1098|T1136|T1137|T1176|T1484|T1505|T1543|T1546|T1547|T1554|T1574",
+		"Possible Social Engineering Attempted|Attempted Denial of Service|initial_access|T1078|T1110|T1133|T1189|T1190|T1566|T1669",
+	Execution: "Successful User Privilege Gain|Successful Administrator Privilege Gain|execution|T1047|T1059|T1106|T1203|T1204|T1569|" +
+		"T1674|T1675|T1677",
+	Foothold:   "persistence|T1037|T1053|T1098|T1136|T1137|T1176|T1484|T1505|T1543|T1546|T1547|T1554|T1574|T1668|T1671",
 	Escalation: "privilege_escalation|T1068|T1134|T1548|T1611",
 	Evasion: "defense_evasion|T1014|T1027|T1036|T1055|T1070|T1112|T1127|T1140|T1197|T1202|T1207|T1216|T1218|T1220|" +
-		"T1222|T1553|T1562|T1564|T1620",
+		"T1222|T1553|T1562|T1564|T1620|stealth|defense_impairment|T1678|T1679|T1685|T1686|T1687|T1688|T1689|T1690",
 	Credentials: "Successful Credential Theft Detected|credential_access|T1003|T1040|T1056.002|T1187|T1552|T1555|T1556|T1557|T1558|T1649",
-	Discovery:   "discovery|T1007|T1012|T1016|T1018|T1033|T1049|T1069|T1082|T1083|T1087|T1135|T1201|T1482|T1518",
+	Discovery:   "discovery|T1007|T1012|T1016|T1018|T1033|T1049|T1069|T1082|T1083|T1087|T1135|T1201|T1482|T1518|T1673|T1680",
 	Control: "A Network Trojan was detected|Malware Command and Control Activity Detected|Domain Observed Used for C2 Detected|" +
 		"Targeted Malicious Activity was Detected|command_and_control|T1071|T1090|T1095|T1102|T1105|T1219|T1568|T1571|T1572|T1573",
 	Movement:     "lateral_movement|T1021|T1091|T1210|T1550|T1563|T1570",
 	Exfiltration: "Large Scale Information Leak|collection|exfiltration|T1005|T1020|T1041|T1048|T1056|T1113|T1114|T1119|T1213|T1560|T1567",
-	Impact:       "Crypto Currency Mining Activity Detected|Denial of Service|impact|T1485|T1486|T1489|T1490|T1491|T1496|T1531|T1561|T1565",
+	Impact: "Crypto Currency Mining Activity Detected|Denial of Service|impact|T1485|T1486|T1489|T1490|T1491|T1496|T1531|T1561|" +
+		"T1565|T1667",
 })
 
 // invertLists splits each list at "|" and maps every item to the key of its list.
@@ -141,8 +142,7 @@ func StageOf(class string, metadata map[string][]string) Stage {
 // stageOfTechniques returns the stage of the first technique that has one.
 func stageOfTechniques(techniques []string) Stage {
 	for _, technique := range techniques {
-		parent, _, _ := strings.Cut(technique, ".")
-		if s := cmp.Or(stageByClassOrTechnique[technique], stageByClassOrTechnique[parent]); s != "" {
+		if s := LookupStage(technique); s != "" {
 			return s
 		}
 	}

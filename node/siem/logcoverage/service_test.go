@@ -200,10 +200,10 @@ func TestTheMatrixListsEveryTechniqueOnce(t *testing.T) {
 	for _, tactic := range matrix.Tactics {
 		got = append(got, counts[tactic.ID])
 	}
-	// These are the lengths of the columns in version 16 of the Enterprise matrix.
-	want := []int{10, 8, 10, 14, 20, 14, 44, 17, 32, 9, 17, 18, 9, 14}
-	if len(all) != 203 || !slices.Equal(got, want) {
-		t.Errorf("got %d techniques in columns of %v, want 203 in %v", len(all), got, want)
+	// These are the lengths of the columns in version 19 of the Enterprise matrix.
+	want := []int{12, 9, 11, 20, 22, 13, 30, 18, 17, 34, 9, 17, 18, 9, 15}
+	if len(all) != 222 || !slices.Equal(got, want) {
+		t.Errorf("got %d techniques in columns of %v, want 222 in %v", len(all), got, want)
 	}
 	// Buying access happens outside the monitored network.
 	if !slices.ContainsFunc(matrix.Undetected, func(t AttackTechnique) bool { return t.ID == "T1650" }) {

@@ -63,11 +63,11 @@ await onEmptyInstall(async ({ page, step, logIn, press, sees, picture }) => {
     assert.deepEqual(faults, [])
   })
 
-  await step('the ATT&CK page shows all 14 columns of the matrix', async () => {
+  await step('the ATT&CK page shows all 15 columns of the matrix', async () => {
     await open(page, '/sensors?view=attack', '.technique.no_detection')
-    await sees('main', /203 项攻击技术中，按现有数据可检测 0 项/)
+    await sees('main', /222 项攻击技术中，按现有数据可检测 0 项/)
     const columns = await page.locator('.tactics > div').evaluateAll((all) => all.map((column) => column.getBoundingClientRect().toJSON()))
-    assert.equal(columns.filter((c) => c.top === columns[0].top && c.right <= page.viewportSize().width).length, 14)
+    assert.equal(columns.filter((c) => c.top === columns[0].top && c.right <= page.viewportSize().width).length, 15)
     await picture('attack-matrix')
   })
 

@@ -122,8 +122,8 @@ function toneOf(x: Technique) {
 <style scoped>
 .tactics {
   display: grid;
-  /* All 14 columns fit side by side at 1366 px. On a narrower screen they wrap. */
-  grid-template-columns: repeat(auto-fit, minmax(86px, 1fr));
+  /* All 15 columns fit side by side at 1366 px. On a narrower screen they wrap. */
+  grid-template-columns: repeat(auto-fit, minmax(80px, 1fr));
   gap: 16px 0;
   border-top: 1px solid var(--line);
   font-size: 12px;
