@@ -67,6 +67,8 @@ type Alert struct {
 	Status int
 	// Via describes the relays that the traffic went through.
 	Via Via
+	// OnSuppressed, if set, is called when a suppression drops the alert.
+	OnSuppressed func() `json:"-"`
 }
 
 // SetLabel sets the values of a metadata key, unless there are none or only an empty one. It modifies Metadata in

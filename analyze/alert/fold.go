@@ -38,6 +38,8 @@ type openWindow struct {
 	last  *Alert
 	count uint64
 	end   time.Time
+
+	varying varyingDetails
 }
 
 // Fold aggregates repeated alerts. An alert repeats another if they agree in detector, rule, indicator, entity, zones,
@@ -87,6 +89,9 @@ func (f *Fold) Add(a *Alert) {
 	f.Advance(a.Time)
 	key := keyOf(a)
 	if open := f.windows[key]; open != nil {
+		if open.last != nil {
+			open.varying.compareAlerts(open.last, a)
+		}
 		open.last = a
 		open.count += a.Count
 		return
@@ -168,5 +173,6 @@ func (f *Fold) close(key foldKey) {
 	summary.Count = open.count
 	summary.First = open.first.Time
 	summary.Last = open.last.Time
+	open.varying.removeFrom(&summary)
 	f.emit(&summary)
 }

@@ -103,6 +103,20 @@ func requestedURI(tx proto.Transaction) []byte {
 	return nil
 }
 
+// FindRawTarget returns the undecoded target of the HTTP request that an alert names, or "" if it names none.
+func FindRawTarget(a *alert.Alert, f *flow.Flow) string {
+	if !a.HasTx {
+		return ""
+	}
+	switch tx := findTransaction(a, nil, f).(type) {
+	case *http.Transaction:
+		return string(tx.Request.RawURI)
+	case *http2.Transaction:
+		return string(tx.Request.RawURI)
+	}
+	return ""
+}
+
 // findTransaction returns the transaction that an alert belongs to, or nil if that is uncertain.
 func findTransaction(a *alert.Alert, p *packet.Packet, f *flow.Flow) proto.Transaction {
 	live := pipeline.Transactions(f)

@@ -247,7 +247,7 @@ func (as *activeStep) observe(view *eventView) *completion {
 	if reason == nil {
 		return nil
 	}
-	alertedBefore := as.step.isLast && state.lastCompletion != nil
+	alertedBefore := as.step.isLast && state.lastCompletion != nil && !state.lastCompletion.wasSuppressed
 	if alertedBefore && state.lastCompletion.isUnconfirmed() && reason.labels[LabelUnconfirmed] == "" {
 		alertedBefore = false // a low alert must not silence the real one
 	}
@@ -346,6 +346,7 @@ func (as *activeStep) alert(view *eventView, completed *completion) *alert.Alert
 			addLabel(name, value)
 		}
 	}
+	as.linkCause(a, view, completed)
 	return a
 }
 

@@ -93,6 +93,8 @@ type completion struct {
 	keyLastSeen time.Time // time of the key's newest event at completion; the next step's time limit counts from it
 	reasons     []reason
 	events      []uint64
+	// wasSuppressed keeps an excepted request from starting a quiet period, in which an attack would raise nothing.
+	wasSuppressed bool
 }
 
 // findCompletion returns the key's completion of this table's step, if an event at time at may continue the scenario

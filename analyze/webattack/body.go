@@ -101,7 +101,10 @@ func (s *scanner) scanContainer(containerLayer layer, text string, walk func(*sc
 	if !secret && s.part != partFile {
 		s.inSecret = isSecretName(name)
 	}
+	outerKeys := s.keys
+	s.keys.enterDocument(name)
 	ok := walk(s, text)
+	s.keys = outerKeys
 	s.layers = s.layers[:len(s.layers)-1]
 	s.name = name
 	s.inSecret = secret
@@ -144,6 +147,7 @@ func (s *scanner) scanJSON(text string) bool {
 					s.scanValue(value)
 				}
 				s.name = value // the decoded key stays on the arena
+				s.keys.pending = value
 				continue
 			}
 			// The string may name a class to instantiate: as the value of a type key, or as the first element of a
@@ -162,6 +166,7 @@ func (s *scanner) scanJSON(text string) bool {
 			return false
 		case strings.IndexByte("{}[]:,", c) >= 0:
 			lastPunct = c
+			s.keys.readPunctuation(c)
 			if c != ',' {
 				s.inJSONArray = c == '['
 			}

@@ -32,10 +32,12 @@ func (c *EventChecker) HasExploit(e *event.Event) bool {
 	}
 	c.scanner.begin()
 	c.scanner.scanEventURL(e)
-	return slices.ContainsFunc(c.scanner.endEvent(), func(f finding) bool {
-		asksForFileByName := f.Class == syntax.Traversal && f.part == partPath && !strings.Contains(f.excerpt, "..")
-		return !f.Doubtful && !asksForFileByName && f.Class != syntax.XSS && f.Class != syntax.JNDI
-	})
+	return slices.ContainsFunc(c.scanner.endEvent(), func(f finding) bool { return f.isAnsweredExploit() })
+}
+
+func (f *finding) isAnsweredExploit() bool {
+	asksForFileByName := f.Class == syntax.Traversal && f.part == partPath && !strings.Contains(f.excerpt, "..")
+	return !f.Doubtful && !asksForFileByName && f.Class != syntax.XSS && f.Class != syntax.JNDI
 }
 
 // hasOnlyWords reports whether a part of a URL consists of names, numbers and escaped Chinese between separators.

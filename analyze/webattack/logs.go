@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/hostmap"
 	"fengsui/capture/event"
 )
@@ -61,6 +62,7 @@ func (l *logEvaluator) Event(e *event.Event) {
 		}
 		if a := f.newAlert(e.When(), requestLine(stringField(e, event.HTTPRequestMethod), uri), status, v); a != nil {
 			setEventContext(a, e)
+			f.labelDetails(a, exception.ReadURLPath(uri))
 			l.emit(a)
 		}
 	}

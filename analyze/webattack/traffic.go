@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/relay"
 	"fengsui/capture/flow"
 	"fengsui/capture/packet"
@@ -46,6 +47,7 @@ type attack struct {
 	findings       []finding
 	verdicts       []verdict
 	request, app   string
+	urlPath        string // normalized
 	client, server netip.AddrPort
 	via            alert.Via // signs of relays, such as X-Forwarded-For addresses
 	network        networkID
@@ -146,6 +148,7 @@ func (in *inspector) inspect(p *packet.Packet, f *flow.Flow, dir flow.Direction,
 				exchangeID: id,
 				findings:   found,
 				request:    requestLine(unsafeString(t.Request.Method), unsafeString(t.Request.RawURI)),
+				urlPath:    exception.ReadURLPath(unsafeString(t.Request.RawURI)),
 				app:        tx.Protocol(),
 				client:     f.Client,
 				server:     f.Server,
@@ -328,6 +331,7 @@ func (in *inspector) emitAlerts(a *attack) {
 			out.TxID = a.tx - 1
 			out.HasTx = true
 			out.PacketNumber = a.packet
+			a.findings[i].labelDetails(out, a.urlPath)
 			in.emit(out)
 		}
 	}

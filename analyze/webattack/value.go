@@ -72,6 +72,8 @@ type finding struct {
 	// shortOutputCommands is a bit set over shortOutputs, the commands that print too little to be recognized inside a
 	// page. It records the ones that the value contains.
 	shortOutputCommands uint8
+	// parameters names every parameter with a hit of this class. "" stands for any other part of the request.
+	parameters []string
 }
 
 // scanner scans one request at a time. It allocates only for findings. part and name say where the current value comes
@@ -85,7 +87,10 @@ type scanner struct {
 	budgetLeft               int
 	isTooDeep                bool // a value had more layers than decodingDepthMax
 
+	attackedParameters [syntax.Classes][]string
+
 	part        part
+	keys        keyPath
 	name        string
 	inSecret    bool // the value is nested in a secret value
 	inJSONArray bool // the value is an element of an array in JSON
@@ -114,6 +119,7 @@ func (s *scanner) begin() {
 func (s *scanner) hasReachedLimit() bool { return s.budgetLeft < 0 || s.isTooDeep }
 
 func (s *scanner) end() []finding {
+	s.assignParameters()
 	if s.hasReachedLimit() {
 		s.detector.partlyScanned.Add(1)
 	}
@@ -130,6 +136,7 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		return
 	}
 	s.hits++
+	s.recordParameter(h.Class)
 	earlierIndex := slices.IndexFunc(s.findings, func(f finding) bool { return f.Class == h.Class })
 	hasEarlierFinding := earlierIndex >= 0
 	// A doubtful hit does not replace an earlier finding, unless that finding is of the least convincing kind: a value

@@ -158,8 +158,14 @@ func (m *Masker) transformFor(n event.Name, name string) Transform {
 	switch name {
 	case "rule.metadata." + alert.LabelHost, "rule.metadata." + alert.LabelHostDomain:
 		return m.transforms.forField(event.HostName)
-	case "rule.metadata." + alert.LabelAccount:
+	case "rule.metadata." + alert.LabelAccount, "rule.metadata." + alert.LabelDetailAccount:
 		return m.transforms.forField(event.UserName)
+	case "rule.metadata." + alert.LabelDetailURL:
+		return m.transforms.forField(event.URLPath)
+	case "rule.metadata." + alert.LabelDetailProgram:
+		return m.transforms.forField(event.ProcessExecutable)
+	case "rule.metadata." + alert.LabelDetailParent:
+		return m.transforms.forField(event.ProcessParentExecutable)
 	case "rule.metadata." + alert.LabelSender:
 		return m.transforms.forField(event.Sender)
 	}

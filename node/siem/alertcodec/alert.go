@@ -24,7 +24,8 @@ var partyLabels = []string{
 	labelAsset, labelUnit, labelZone, labelAttackerAsset,
 	alert.LabelHost, alert.LabelAccount, alert.LabelRelay, alert.LabelForwardedFor, alert.LabelSender,
 	alert.LabelLineage, alert.LabelSessionSource, alert.LabelHostDomain,
-	alert.LabelWebsiteID, alert.LabelWebsiteURL,
+	alert.LabelWebsiteID, alert.LabelWebsiteURL, alert.LabelCauseEntity,
+	alert.LabelDetailURL, alert.LabelDetailParameter, alert.LabelDetailProgram, alert.LabelDetailParent, alert.LabelDetailAccount,
 }
 
 // ToWhole is like ToWire, but returns the complete alert.

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/document/usertext"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
 	"fengsui/analyze/scenario"
@@ -125,6 +126,9 @@ func (s *Service) TransformsFor(output privacy.Destination, extra ...privacy.Rul
 	}
 }
 
+// noField tells the masker that a text is not the value of an event field.
+const noField = 0
+
 // MaskAlert masks the event data that an alert quotes, in the same way as query results. Alerts are replicated to the
 // sites above, and those sites choose the detection rules. Without masking, they could write a rule in order to read
 // personal data through its alerts.
@@ -134,22 +138,23 @@ func (s *Service) MaskAlert(a *alert.Alert, e *event.Event) {
 	maskSender(a, e, masker)
 	// Start collects the event's sensitive values, so that the masker can find them in the texts below.
 	masker.Start(e)
-	const noField = 0 // the text is not the value of an event field
 	// Line is the text of the last event behind the alert. Entity is the alert's subject, such as "user:root".
 	a.Line = string(masker.Text(nil, event.EventOriginal, []byte(a.Line)))
 	a.Entity = string(masker.Text(nil, noField, []byte(a.Entity)))
 	// These labels explain, in English and in Chinese, why the alert was raised, and may quote event data.
-	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH]} {
+	for _, reasons := range [][]string{a.Metadata[scenario.LabelWhy], a.Metadata[scenario.LabelWhyZH], a.Metadata[alert.LabelCauseEntity]} {
 		for i, text := range reasons {
 			reasons[i] = string(masker.Text(nil, noField, []byte(text)))
 		}
 	}
-	if a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil && a.Metadata[alert.LabelChain] == nil {
+	hasDetails := exception.ReadLabels(a.Metadata) != exception.Details{}
+	if !hasDetails && a.Metadata[alert.LabelHost] == nil && a.Metadata[alert.LabelAccount] == nil && a.Metadata[alert.LabelChain] == nil {
 		return
 	}
 	masked := e.Clone()
 	masker.Event(masked)
 	removeMaskedNames(a, e, masked)
+	removeMaskedDetails(a, masked, masker)
 	process.ReplaceLabels(a, masked)
 }
 

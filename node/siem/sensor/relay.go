@@ -44,6 +44,9 @@ func (an *annotator) attribute(a *alert.Alert) {
 	if an.labelWebsite != nil && !request.IsDNS {
 		an.labelWebsite(a, string(request.Name), f.Server.Port(), string(request.URI))
 	}
+	if an.labelURL != nil && a.Detector == alert.Signature {
+		an.labelURL(a, relay.FindRawTarget(a, f))
+	}
 	// retry is true if the client's original request has not been seen, but may still arrive.
 	retry := an.relays.Attribute(a, request)
 	if retry && len(an.unattributed) < waitingMax {

@@ -63,6 +63,8 @@ type Config struct {
 	Relays *relay.Table
 	// LabelWebsite adds the registered website, if any, to an alert about a request. It may be nil.
 	LabelWebsite func(a *alert.Alert, host string, port uint16, uri string)
+	// LabelURL adds the path in a request's undecoded target to a signature's alert. It may be nil.
+	LabelURL func(a *alert.Alert, target string)
 	// DescribeFaults turns the faults found in a replayed capture, such as sessions whose start is missing, into hints
 	// for the user. If it is nil, the faults are not reported.
 	DescribeFaults func([]pipeline.Fault) []api.BlindSpot

@@ -52,6 +52,7 @@ func (s *Sensor) newWorker(name string, out *alerting.Sink) *worker {
 		raise:    func(a raisedAlert) { a.addTo(out) },
 
 		labelWebsite: s.cfg.LabelWebsite,
+		labelURL:     s.cfg.LabelURL,
 	}
 	// An alert from the detector passes through an.attribute, an.admit, an.onAlert and an.raise, in this order.
 	// They replace a proxy's address with its client's, drop suppressed alerts, add labels, and deliver the alert.
@@ -207,6 +208,7 @@ type annotator struct {
 	raise    func(raisedAlert)
 
 	labelWebsite func(a *alert.Alert, host string, port uint16, uri string) // may be nil
+	labelURL     func(a *alert.Alert, target string)                        // may be nil
 
 	flow   *flow.Flow // the flow of the current call
 	packet *packet.Packet

@@ -57,6 +57,7 @@ func (m *Module) openSensor() error {
 		NewEvaluator:   func(emit func(*alert.Alert)) sensor.Evaluator { return m.alerting.NewEvaluator(emit) },
 		Relays:         m.enrich.Relays,
 		LabelWebsite:   m.Hooks.LabelWebsite,
+		LabelURL:       m.alerting.LabelURL,
 		DescribeFaults: m.Hooks.ReplayBlindSpots,
 		OpenFile:       openFile,
 		OpenInterface:  m.openInterface,

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/relay"
 	"fengsui/capture/event"
 	"fengsui/federation/task"
@@ -103,6 +104,9 @@ func (m *Module) Raise(a *alert.Alert) {
 	m.detection.Suppressions.Gate(m.sink.Raise)(a)
 }
 
+// LabelURL adds the path of a request to a signature's alert, so that the alert can be excepted by it.
+func (m *Module) LabelURL(a *alert.Alert, target string) { m.masking.LabelURL(a, target) }
+
 // NewLogEvaluator returns an evaluator for collected events, which raises its alerts.
 func (m *Module) NewLogEvaluator() *engine.Evaluator { return m.NewEvaluator(m.sink.Raise) }
 
@@ -115,6 +119,9 @@ func (m *Module) NewEvaluator(emit func(*alert.Alert)) *engine.Evaluator {
 		relays.Describe(a, e)
 		m.Hooks.LabelSender(a, e)
 		m.Hooks.LabelWebsite(a, e)
+		if a.Detector == alert.Device {
+			exception.ReadEvent(e).LabelAlert(a)
+		}
 		m.masking.MaskAlert(a, e)
 	}
 	return evaluator

@@ -1,0 +1,35 @@
+package masking
+
+import (
+	"maps"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/exception"
+	"fengsui/capture/event"
+	"fengsui/node/infra/privacy"
+)
+
+// removeMaskedDetails removes the details of an alert that the masked copy of its event lacks. A masked value would
+// make an exception apply to every value that is masked alike.
+func removeMaskedDetails(a *alert.Alert, masked *event.Event, masker *privacy.Masker) {
+	details := exception.ReadLabels(a.Metadata)
+	visible := exception.ReadEvent(masked)
+	visible.Parameter = string(masker.Text(nil, noField, []byte(details.Parameter)))
+	details.Intersect(visible).LabelAlert(a)
+}
+
+// LabelURL adds the path of a request to a signature's alert about it, unless masking would change the path.
+func (s *Service) LabelURL(a *alert.Alert, target string) {
+	path := exception.ReadURLPath(target)
+	if path == "" {
+		return
+	}
+	masker := privacy.NewMasker(s.Answers())
+	for _, field := range []event.Name{event.URLOriginal, event.URLPath} {
+		if string(masker.Text(nil, field, []byte(path))) != path {
+			return
+		}
+	}
+	a.Metadata = maps.Clone(a.Metadata) // the alerts of a signature share theirs
+	exception.Details{URL: path}.LabelAlert(a)
+}
