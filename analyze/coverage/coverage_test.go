@@ -113,3 +113,13 @@ func TestKindsOfEvents(t *testing.T) {
 		}
 	}
 }
+
+func TestRevokedTechniqueCountsForItsSuccessor(t *testing.T) {
+	for id, want := range map[string]string{
+		"T1562": "T1685", "T1562.004": "T1686", "T1070.001": "T1685", "T1070.004": "T1070", "T1656": "T1684", "T1690": "T1690",
+	} {
+		if got, ok := LookupTechnique(id); !ok || got.ID != want {
+			t.Errorf("LookupTechnique(%s) = %s, %v; want %s", id, got.ID, ok, want)
+		}
+	}
+}

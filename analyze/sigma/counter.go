@@ -17,6 +17,8 @@ type Finding struct {
 	Event *event.Event     // the event that completed it; nil for counts known only at the end of their window
 	Match *correlate.Match // for correlations
 	Group []string         // for correlations: the values of Rule.Window.GroupBy
+	// alsoMatched holds the titles of the rules that [DropDuplicates] has dropped in favour of this one.
+	alsoMatched []string
 	// For a rule about commands, Command is the normalized text that has matched, and Execution says whether it has run.
 	Command   string
 	Execution activity.Execution

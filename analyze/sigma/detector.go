@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/activity"
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
 	"fengsui/analyze/sigma/rule"
@@ -67,16 +68,21 @@ type liveEvaluator struct {
 	evaluator *Evaluator
 	counter   *Counter
 	emit      func(*alert.Alert)
+	findings  []Finding // of the current event
 }
 
 // Event evaluates one event. Rules of level informational raise no alert, because they are meant to be counted, not to
 // notify people.
 func (l *liveEvaluator) Event(e *event.Event) {
+	l.findings = l.findings[:0]
 	l.evaluator.Find(e, l.counter, func(f Finding) {
 		if f.Rule.Level != "informational" {
-			l.emit(f.Alert())
+			l.findings = append(l.findings, f)
 		}
 	})
+	for _, f := range DropDuplicates(l.findings) {
+		l.emit(f.Alert())
+	}
 }
 
 // alertLevels maps a Sigma rule's level to two fields of an alert: its Grade (low to critical) and its numeric
@@ -171,6 +177,11 @@ func (f *Finding) Alert() *alert.Alert {
 	// that opened it, wherever the connection leads.
 	if (f.Rule.Source.Category == "network_connection" || isSysmonConnection(f.Event)) && isOpenedByLoggingHost(f.Event) {
 		a.Target = alert.SideSource
+	}
+	f.Rule.labelCommunity(a)
+	a.SetLabel(alert.LabelAlsoMatched, f.alsoMatched...)
+	if f.Match == nil && f.Event != nil {
+		exception.ReadEvent(f.Event).LabelAlert(a)
 	}
 	// Match is set only for a correlation rule.
 	if m := f.Match; m != nil {
