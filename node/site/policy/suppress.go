@@ -13,13 +13,14 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/override"
 )
 
 const suppressionsMax = 100_000 // per document
 
 // Suppression silences the alerts of one rule or indicator. An empty Site, Entity, Source or Target matches any value,
-// and a zero Until means for ever.
+// and a zero Until means for ever. Detector may be followed by conditions: see [exception.JoinDetector].
 type Suppression struct {
 	Site, Detector, Rule, Indicator string
 	Entity, Source, Target          string
@@ -111,15 +112,36 @@ type suppressionKey struct {
 	source, target                    netip.Addr
 }
 
-func (s Suppression) key() (k suppressionKey, err error) {
-	k = suppressionKey{detector: s.Detector, rule: s.Rule, indicator: s.Indicator, entity: s.Entity}
-	if s.Source != "" {
+type suppressionTerms struct {
+	conditions exception.Conditions
+	until      time.Time
+}
+
+type suppressionTable map[suppressionKey][]suppressionTerms
+
+// removeRepeats keeps, of several suppressions with the same key and conditions, the one that expires last. It returns how
+// many suppressions are left.
+func (t suppressionTable) removeRepeats() (count int) {
+	for k, list := range t {
+		slices.SortFunc(list, func(a, b suppressionTerms) int {
+			return cmp.Or(cmp.Compare(a.conditions.String(), b.conditions.String()), b.until.Compare(a.until))
+		})
+		t[k] = slices.CompactFunc(list, func(a, b suppressionTerms) bool { return a.conditions == b.conditions })
+		count += len(t[k])
+	}
+	return count
+}
+
+func (s Suppression) key() (k suppressionKey, conditions exception.Conditions, err error) {
+	k = suppressionKey{rule: s.Rule, indicator: s.Indicator, entity: s.Entity}
+	k.detector, conditions, err = exception.SplitDetector(s.Detector)
+	if s.Source != "" && err == nil {
 		k.source, err = netip.ParseAddr(s.Source)
 	}
 	if s.Target != "" && err == nil {
 		k.target, err = netip.ParseAddr(s.Target)
 	}
-	return k, err
+	return k, conditions, err
 }
 
 // Suppressions compiles the suppression documents that a site holds, and drops the alerts that they match. Each
@@ -127,9 +149,9 @@ func (s Suppression) key() (k suppressionKey, err error) {
 type Suppressions struct {
 	Site string
 
-	expiryByKey atomic.Pointer[map[suppressionKey]time.Time] // the suppressions in force, each with its expiry time
-	overrides   atomic.Pointer[override.AlertChanges]
-	suppressed  atomic.Uint64
+	inForce    atomic.Pointer[suppressionTable]
+	overrides  atomic.Pointer[override.AlertChanges]
+	suppressed atomic.Uint64
 }
 
 // SetOverrides replaces the overrides that Gate applies to alerts. It ignores those that change the text of rules.
@@ -140,20 +162,21 @@ func (su *Suppressions) SetOverrides(changes []override.Change) {
 // Build implements Builder. It returns a function that puts the suppressions into force and returns their number. It
 // also returns the documents that it refuses, each with the reason.
 func (su *Suppressions) Build(docs []Document) (func(context.Context) (int, error), map[Key]string) {
-	all := map[suppressionKey]time.Time{}
+	all := suppressionTable{}
 	refused := map[Key]string{}
 	for _, d := range docs {
 		if err := su.read(string(d.Body), all); err != nil {
 			refused[d.Key] = err.Error()
 		}
 	}
+	count := all.removeRepeats()
 	return func(context.Context) (int, error) {
-		su.expiryByKey.Store(&all)
-		return len(all), nil
+		su.inForce.Store(&all)
+		return count, nil
 	}, refused
 }
 
-func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) error {
+func (su *Suppressions) read(body string, into suppressionTable) error {
 	never := time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
 	lineNumber := 0
 	for line := range strings.Lines(body) {
@@ -166,18 +189,15 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 		}
 		s, err := parseSuppression(line)
 		var k suppressionKey
+		var conditions exception.Conditions
 		if err == nil {
-			k, err = s.key()
+			k, conditions, err = s.key()
 		}
 		if err != nil {
 			return fmt.Errorf("line %d: %w", lineNumber, err)
 		}
-		// Keep only the suppressions that apply to this site. Of several with the same key, the one that expires last
-		// wins.
-		appliesHere := s.Site == "" || s.Site == su.Site
-		until := cmp.Or(s.Until, never)
-		if appliesHere && until.After(into[k]) {
-			into[k] = until
+		if s.Site == "" || s.Site == su.Site {
+			into[k] = append(into[k], suppressionTerms{conditions, cmp.Or(s.Until, never)})
 		}
 	}
 	return nil
@@ -186,8 +206,11 @@ func (su *Suppressions) read(body string, into map[suppressionKey]time.Time) err
 // Gate wraps emit so that suppressed alerts are dropped. It also applies the overrides that are for alerts.
 func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 	return func(a *alert.Alert) {
-		if su.isSuppressed(a) || !su.overrides.Load().Apply(a) {
+		if !su.Allows(a) {
 			su.suppressed.Add(1)
+			if a.OnSuppressed != nil {
+				a.OnSuppressed()
+			}
 			return
 		}
 		emit(a)
@@ -198,7 +221,7 @@ func (su *Suppressions) Gate(emit func(*alert.Alert)) func(*alert.Alert) {
 func (su *Suppressions) SuppressedCount() uint64 { return su.suppressed.Load() }
 
 func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
-	all := su.expiryByKey.Load()
+	all := su.inForce.Load()
 	if all == nil || len(*all) == 0 {
 		return false
 	}
@@ -207,12 +230,14 @@ func (su *Suppressions) isSuppressed(a *alert.Alert) bool {
 	if a.SID != 0 {
 		k.rule = strconv.FormatUint(uint64(a.SID), 10)
 	}
+	details := exception.ReadLabels(a.Metadata)
+	applies := func(t suppressionTerms) bool { return t.conditions.Matches(details) && time.Now().Before(t.until) }
 	// Try each field with the alert's value and with the empty value, which matches anything. The loops assign directly
 	// to the fields of k.
 	for _, k.entity = range [...]string{a.Entity, ""} {
 		for _, k.source = range [...]netip.Addr{a.Src.Addr().Unmap(), {}} {
 			for _, k.target = range [...]netip.Addr{a.Dst.Addr().Unmap(), {}} {
-				if until, ok := (*all)[k]; ok && time.Now().Before(until) {
+				if slices.ContainsFunc((*all)[k], applies) {
 					return true
 				}
 			}

@@ -22,6 +22,8 @@ type LogContext struct {
 	// Lineage holds the process and its ancestors, in the form that process.ParseAncestor reads.
 	Lineage []string
 	Origin  string // the kind of the ancestor that matters, such as web_server
+	// IsCommunity is set if the rule comes from a public collection, such as SigmaHQ's.
+	IsCommunity bool
 	// RoutineLevel is set for routine administration. It is the level that the alerts would have otherwise.
 	RoutineLevel int
 	// Commands holds the digests of the commands or scripts. It is nil unless a roll-out could explain all the alerts.

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/exception"
 	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/beijing"
@@ -31,8 +32,11 @@ type Decision struct {
 	// To is the recipient for HandOver: a user of this site, or a site that can see the group.
 	To *Person `json:"to,omitempty" doc:"hand: somebody of this site, or a site that has the group"`
 	// Suppress applies to MarkFalsePositive. If it is set, the rule is also silenced at the group's site: for this
-	// source and target together ("pair"), for this source ("source"), or for this target ("target").
-	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
+	// source and target together ("pair"), for this source ("source"), or for this target ("target"). With Except, it
+	// may be silenced for any address ("site").
+	Suppress string `json:"suppress,omitempty" enum:"pair,source,target,site" doc:"false: also silence the rule at the group's site"`
+	// Except limits MarkFalsePositive and its suppression to the alerts that meet the conditions.
+	Except exception.Conditions `json:"except,omitzero" doc:"false: only these alerts; a group that has others too keeps its state"`
 	// Hours is the duration of a block or a suppression. The defaults are BlockHours and SuppressHours.
 	Hours int `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
 	// Override applies the decision even to groups that someone else has taken or closed.
@@ -63,6 +67,8 @@ type Outcome struct {
 	Done    []Receipt `json:"done"`
 	Refused []Refusal `json:"refused"`
 
+	Derived []Receipt `json:"derived,omitempty" doc:"the derived groups that were marked as false, or reopened, with their causes"`
+
 	Notices []string `json:"notices,omitempty" doc:"for each site at which this takes effect late or never, why"`
 }
 
@@ -72,12 +78,13 @@ type Receipt struct {
 	Act   string `json:"act" maxLength:"32"`
 	// Address is the address that the act blocks or isolates, or whose block it undoes.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated, or whose block is undone"`
+	Mixed   bool   `json:"mixed,omitempty" doc:"the group keeps its state, because it has alerts outside the exception"`
 }
 
 // Refusal explains why a group was left unchanged.
 type Refusal struct {
 	Group ID     `json:"group"`
-	Code  string `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim,full"`
+	Code  string `json:"code" enum:"unknown,held,address,broad,foreign,site,above,old,confirm,victim,no_attacker,no_victim,full,unmatched"`
 	Text  string `json:"text"`
 	// Holder is the current assignee, for the code "held".
 	Holder *Person `json:"holder,omitempty" doc:"held: by whom"`
@@ -117,7 +124,7 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 		defer admission.Close()
 	}
 	// h is the history of group i. Its current status takes expired orders and newer alerts into account.
-	return svc.commitActions(ctx, decision.Verb, ids, func(i int, h history) (*Action, *Refusal) {
+	out, err := svc.commitActions(ctx, decision.Verb, ids, func(i int, h history) (*Action, *Refusal) {
 		if groups[i] == nil {
 			return nil, refuse("unknown", "%v", ErrUnknown)
 		}
@@ -127,13 +134,17 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 		}
 		return admitOrder(admission, ids[i], action)
 	})
+	if decision.Sender == "" && decision.Verb != Note {
+		svc.followCauses(ctx, by, &out)
+	}
+	return out, err
 }
 
 // normalizeDecision validates the parts of a decision that do not depend on the group, and resolves the person to hand
 // over to.
 func (svc *Service) normalizeDecision(decision *Decision) error {
 	decision.Text = strings.TrimSpace(decision.Text)
-	if err := decision.normalizeAddresses(); err != nil {
+	if err := cmp.Or(decision.normalizeAddresses(), decision.normalizeException()); err != nil {
 		return err
 	}
 	switch {
@@ -238,7 +249,7 @@ func (svc *Service) evaluateDecision(by Person, decision *Decision, group *Group
 		}
 		action.Order = &Order{GroupKey: suppressedKey, Until: expiry(SuppressHours)}
 	}
-	return action, nil
+	return narrowAction(action, decision.Except, group, &status)
 }
 
 // suppressionKey returns the key of the alerts that a suppression silences. keep is the value of Decision.Suppress:
@@ -252,13 +263,15 @@ func (k GroupKey) suppressionKey(keep string) (GroupKey, bool) {
 		k.Entity = ""
 	case "target":
 		k.Source = ""
+	case MatchSite:
+		k = GroupKey{Detector: k.Detector, Rule: k.Rule, Indicator: k.Indicator}
 	}
 	truncated := slices.ContainsFunc([]string{k.Rule, k.Indicator, k.Entity}, func(s string) bool {
 		return strings.HasSuffix(s, truncationMark)
 	})
 	namesRule := k.Rule != "" || k.Indicator != ""
 	namesEndpoint := k.Source != "" || k.Target != "" || k.Entity != ""
-	return k, namesRule && namesEndpoint && !truncated
+	return k, namesRule && (namesEndpoint || keep == MatchSite) && !truncated
 }
 
 // Undo reverts acts: their groups get the status they would have without them, and their orders end.
@@ -270,7 +283,7 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 		}
 		ids[i] = r.Group
 	}
-	return svc.commitActions(ctx, Undo, ids, func(i int, h history) (*Action, *Refusal) {
+	out, err := svc.commitActions(ctx, Undo, ids, func(i int, h history) (*Action, *Refusal) {
 		switch a := h.find(receipts[i].Act); {
 		case a == nil || a.Verb == Undo:
 			return nil, refuse("unknown", "it has no such act that could be undone")
@@ -282,6 +295,8 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 		}
 		return &Action{Verb: Undo, By: by, Undoes: receipts[i].Act}, nil
 	})
+	svc.followCauses(ctx, by, &out)
+	return out, err
 }
 
 // attemptsMax limits the attempts when concurrent writers change the groups between the read and the commit.
@@ -346,7 +361,7 @@ func (svc *Service) draftActs(
 			if err != nil {
 				return out, nil, fmt.Errorf("write an act: %w", err)
 			}
-			receipt := Receipt{Group: id}
+			receipt := Receipt{Group: id, Mixed: action.Verb == Note && !action.Except.IsZero()}
 			if action.Verb == Block {
 				receipt.Address = action.Order.Source
 			} else if undone := hist.find(action.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
@@ -360,7 +375,7 @@ func (svc *Service) draftActs(
 				// A full history may evict an order at once, before package orders has read it.
 				Stands:      action.Order != nil || action.Verb == MarkFalsePositive && action.isOnEvidence,
 				UsesReserve: action.Verb == Undo || action.Verb == Reopen,
-				MayBundle:   !hist.concernsOrder(action),
+				MayBundle:   !hist.concernsOrder(action) && action.Except.IsZero(),
 			})
 		}
 	}

@@ -55,6 +55,9 @@ func addPart(groups map[ID]*Group, part *Group) (before, after *Group) {
 		}
 		*text = unique.Make(*text).Value() // interned: most groups have the same texts
 	}
+	for i := range part.Variants {
+		part.Variants[i].Details = unique.Make(part.Variants[i].Details).Value()
+	}
 	part.Origin = unique.Make(part.Origin).Value()
 	part.Outcome = unique.Make(part.Outcome).Value()
 	part.Stage = unique.Make(part.Stage).Value()
@@ -83,10 +86,11 @@ type recentGroups struct {
 
 	mu         sync.Mutex
 	groups     map[ID]*Group
-	list       []*Group  // the same groups in allocation order; iterating in map order is several times slower
-	freeSlots  []int     // 1-based indexes of the empty slots in list, the lowest last
-	since      time.Time // start of the first day held
-	missedUpTo time.Time // alerts up to this time may have been dropped for lack of capacity
+	derived    map[ID]bool // the groups that have causes
+	list       []*Group    // the same groups in allocation order; iterating in map order is several times slower
+	freeSlots  []int       // 1-based indexes of the empty slots in list, the lowest last
+	since      time.Time   // start of the first day held
+	missedUpTo time.Time   // alerts up to this time may have been dropped for lack of capacity
 }
 
 // catchUp reads all new alerts.
@@ -148,6 +152,9 @@ func (r *recentGroups) add(part *Group) {
 		r.list = append(r.list, after)
 		after.listIndex = len(r.list)
 	}
+	if len(part.Causes) > 0 {
+		r.derived[part.ID] = true
+	}
 	if len(r.groups) > r.maxGroups {
 		r.evict()
 		r.rebuildFreeList()
@@ -157,6 +164,7 @@ func (r *recentGroups) add(part *Group) {
 // rebuildFreeList frees the slots of deleted groups. It does not compact the list, because that would change
 // Group.listIndex in groups that callers may still be reading.
 func (r *recentGroups) rebuildFreeList() {
+	maps.DeleteFunc(r.derived, func(id ID, _ bool) bool { return r.groups[id] == nil })
 	r.freeSlots = r.freeSlots[:0]
 	for i, g := range slices.Backward(r.list) {
 		if g == nil || r.groups[g.ID] != g {

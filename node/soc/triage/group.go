@@ -89,6 +89,9 @@ type Group struct {
 	Family  string `json:"-"` // malware family, if the rule names one
 	CVEs    string `json:"-"` // the vulnerabilities that the rule names, with spaces between
 
+	Causes   []ID      `json:"causes,omitempty" doc:"the groups from which it is derived; it is marked as false with them"`
+	Variants []Variant `json:"-"` // of the alerts that have details; nil for groups from the event store
+
 	Context *LogContext `json:"-"` // nil for traffic, and for groups from the event store
 
 	Newest        uint64    `json:"-"` // number of the newest alert in this site's ledger
@@ -148,6 +151,8 @@ func mergeGroups(a, b *Group) *Group {
 	// A lower level is more severe.
 	merged.Level = min(a.Level, b.Level)
 	merged.Payload = cmp.Or(b.Payload, a.Payload)
+	merged.Causes = mergeCauses(a.Causes, b.Causes)
+	merged.Variants = mergeVariants(a.Variants, b.Variants)
 	merged.Context = a.Context.Merge(b.Context)
 	// Roles holds the attacker and the victim. If the newer part does not identify them, keep those of the older part.
 	if !b.Known() {

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/exception"
 	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
@@ -88,6 +89,10 @@ type Action struct {
 	UpTo  time.Time `json:"up_to,omitzero" doc:"the newest alert that was known when the group was closed"`
 	Count uint64    `json:"count,omitempty" doc:"and how many matches were"`
 
+	Except exception.Conditions `json:"except,omitzero" doc:"false: for these alerts alone; note: the same, but the group has others too"`
+
+	Automatic string `json:"automatic,omitempty" enum:"cause_false,cause_stands,other_alerts" doc:"why the node has done this itself"`
+
 	isOnEvidence bool // the group shows that a host may be compromised; set only until the action is stored
 }
 
@@ -118,6 +123,9 @@ type Status struct {
 
 	closedLastAlert time.Time
 	closedCount     uint64
+	exceptions      []exception.Conditions // of all acts
+	// These say whether the last mark as a false positive is for the exceptions alone, or follows the group's causes.
+	isMarkNarrow, isMarkDerived bool
 }
 
 // IsHeldAgainst reports whether the group is assigned to somebody other than by.
@@ -130,7 +138,7 @@ func (s *Status) current(now time.Time, g *Group) Status {
 		return Status{State: StateOpen}
 	}
 	out := *s
-	if s.State == StateDone && (g.Last.After(s.closedLastAlert) || g.Count > s.closedCount) {
+	if s.State == StateDone && (g.Last.After(s.closedLastAlert) || g.Count > s.closedCount) || s.isMarkExceeded(g) {
 		out.State = StateOpen
 		out.Holder = nil
 	}
@@ -207,6 +215,10 @@ func canUndo(site identity.Site, a *Act) bool {
 
 func (s *Status) apply(a *Act) {
 	by := a.By
+	if !a.Except.IsZero() {
+		s.exceptions = append(s.exceptions, a.Except)
+		s.SuppressedUntil = a.Order.laterOfEndAnd(s.SuppressedUntil)
+	}
 	switch a.Verb {
 	case Take:
 		a.Preempted = s.State == StateTaken && !s.Holder.covers(by) && !a.Override
@@ -220,6 +232,8 @@ func (s *Status) apply(a *Act) {
 		}
 	case MarkFalsePositive:
 		s.State, s.Holder = StateFalsePositive, &by
+		s.isMarkNarrow = !a.Except.IsZero()
+		s.isMarkDerived = a.Automatic == CauseIsFalse
 		s.SuppressedUntil = a.Order.laterOfEndAnd(s.SuppressedUntil)
 	case Close:
 		s.State, s.Holder = StateDone, &by

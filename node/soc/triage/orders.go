@@ -14,11 +14,7 @@ import (
 func (svc *Service) ReadOrders(after uint64) (list []orders.Order, next uint64, err error) {
 	var changed []actlog.Case
 	seen := map[actlog.Case]bool{}
-	follow := svc.cfg.FollowUnbundled
-	if follow == nil {
-		follow = svc.cfg.Log.Follow
-	}
-	next, err = follow(after, func(t string) bool { return t == topic }, func(a actlog.Act) {
+	next, err = svc.followUnbundled(after, func(a actlog.Act) {
 		// Searching the bodies spares decoding the histories of the many groups that have no order.
 		mayChangeOrder := bytes.Contains(a.Body, []byte(`"order"`)) || bytes.Contains(a.Body, []byte(`"undoes"`))
 		if mayChangeOrder && !seen[a.Case] {
@@ -37,6 +33,15 @@ func (svc *Service) ReadOrders(after uint64) (list []orders.Order, next uint64, 
 		list = append(list, deriveHistory(actsByCase[i]).listOrders(idOf(c))...)
 	}
 	return list, next, nil
+}
+
+// followUnbundled visits the acts after a position. It may skip bulk actions, which hold neither orders nor exceptions.
+func (svc *Service) followUnbundled(after uint64, visit func(actlog.Act)) (next uint64, err error) {
+	follow := svc.cfg.FollowUnbundled
+	if follow == nil {
+		follow = svc.cfg.Log.Follow
+	}
+	return follow(after, func(t string) bool { return t == topic }, visit)
 }
 
 // listOrders returns the orders that the acts of a group have given, each with its undo.

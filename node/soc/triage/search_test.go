@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math/rand/v2"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -266,7 +267,7 @@ func TestABucketOpensIntoWhatItCounts(t *testing.T) {
 					want.Open++
 				}
 			}
-			if b != want || b.Newest.ID != groups[0].ID {
+			if !reflect.DeepEqual(b, want) || b.Newest.ID != groups[0].ID {
 				t.Errorf("%+v, want %+v", b, want)
 			}
 			total += b.Groups

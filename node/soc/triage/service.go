@@ -79,6 +79,8 @@ type Service struct {
 	older  storeCache   // reads older groups from the event store, and caches them briefly
 	closed closedGroups // tracks which of this site's own groups are closed
 
+	narrowMarks narrowMarks
+
 	mu       sync.Mutex
 	statuses map[ID]*Status // cache for groups that were read; nil for those without acts
 	// statusByIndex holds the same statuses by Group.listIndex, a group's index in the list of recent groups. It is
@@ -105,6 +107,7 @@ func New(cfg Config) *Service {
 			maxGroups: cmp.Or(cfg.GroupsMax, groupsMax),
 			loader:    newLoader(),
 			groups:    map[ID]*Group{},
+			derived:   map[ID]bool{},
 		},
 		older: storeCache{alerts: cfg.Alerts, maxParts: maxParts, loader: newLoader()},
 	}

@@ -9,6 +9,7 @@ import (
 	"time"
 	"unicode"
 
+	"fengsui/analyze/exception"
 	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
@@ -41,7 +42,7 @@ func (v Verb) isLift() bool { return v == Lift || v == Exclude }
 
 // AlertSelector selects the alerts that a suppression silences. An empty field matches any value.
 type AlertSelector struct {
-	Detector    string `json:"detector"`
+	Detector    string `json:"detector" doc:"followed by ? and the conditions of an exception, if there are any"`
 	Rule        string `json:"rule,omitempty"`
 	Indicator   string `json:"indicator,omitempty"`
 	Entity      string `json:"entity,omitempty"`
@@ -103,6 +104,8 @@ type Order struct {
 	History []Change          `json:"history" doc:"the oldest first"`
 
 	Excluded []Scope `json:"excluded,omitempty" doc:"the parts of its subtree for which it has been lifted"`
+
+	Except exception.Conditions `json:"except,omitzero" doc:"the conditions that narrow a suppression"`
 }
 
 // IsActive reports whether the order has neither been lifted nor expired.
@@ -170,7 +173,8 @@ func (e *entry) isValid(c actlog.Case) bool {
 	case blockstate.Isolate:
 		return e.Target != "" && c.Topic == siteTopic
 	case Suppress:
-		return e.Alerts.Detector != "" && e.Alerts.Rule+e.Alerts.Indicator != "" && c.Topic == siteTopic
+		detector, _, err := exception.SplitDetector(e.Alerts.Detector)
+		return err == nil && detector != "" && e.Alerts.Rule+e.Alerts.Indicator != "" && c.Topic == siteTopic
 	}
 	return false
 }
@@ -187,6 +191,7 @@ func deriveOrder(c actlog.Case, entries []entry) *Order {
 		ID: c.Key, Terms: leading.Terms, Site: c.Home, Subtree: c.Topic == subtreeTopic,
 		By: first.By, Owner: leading.By.Site, Reason: first.Reason, At: first.At,
 	}
+	_, o.Except, _ = exception.SplitDetector(o.Alerts.Detector) // isValid has checked it
 	for _, e := range entries {
 		counts := o.MayBeChangedBy(e.By.Site)
 		if counts {

@@ -45,6 +45,7 @@ func readLogContext(a *alertview.Alert) *triage.LogContext {
 		SessionKind:         label(alert.LabelSessionKind),
 		SessionSource:       label(alert.LabelSessionSource),
 		SessionSourceInside: alertcodec.IsSessionSourceInside(a.Metadata),
+		IsCommunity:         label(alert.LabelCommunity) != "",
 		HostRole:            label(alert.LabelHostRole),
 		FirstLogged:         loggedAt.UTC(),
 		LastLogged:          loggedAt.UTC(),

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/category"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/device"
+	"fengsui/analyze/exception"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api/alertview"
 	"fengsui/node/soc/triage"
@@ -73,6 +74,12 @@ func FromAlert(a *alertview.Alert) *triage.Group {
 	}
 	g.First = g.Last
 	g.Context = readLogContext(a)
+	if details := exception.ReadLabels(a.Metadata); details != (exception.Details{}) {
+		g.Variants = []triage.Variant{{Details: details, Alerts: g.Count}}
+	}
+	for _, cause := range exception.ListCauses(a.Metadata) {
+		g.AddCause(cause.Detector, cause.Rule, cause.Entity)
+	}
 	if !a.Received.IsZero() {
 		g.ReplicationDelay = a.Received.Sub(a.Detected)
 	}

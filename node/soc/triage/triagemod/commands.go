@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/exception"
 	"fengsui/analyze/scenario"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -272,6 +273,14 @@ func printGroup(e command.Env, g triage.Group, newest *api.PlacedAlert) error {
 	for _, reason := range listReasons(e, newest) {
 		pairs = append(pairs, "why", reason)
 	}
+	if newest != nil {
+		if flags := formatFlags(exception.ReadLabels(newest.Metadata)); flags != "" {
+			pairs = append(pairs, "exception by", flags)
+		}
+		for _, title := range newest.Metadata[alert.LabelAlsoMatched] {
+			pairs = append(pairs, "also matched", title)
+		}
+	}
 	return command.PrintPairs(e.Stdout, pairs...)
 }
 
@@ -307,13 +316,14 @@ func describeAction(e command.Env, a *triage.Act) string {
 	switch {
 	case a.To != nil:
 		s += e.Sprintf(" to %s", a.To)
-	case a.Order != nil && a.Verb == triage.MarkFalsePositive:
+	case a.Order != nil && a.Verb != triage.Block:
 		s += e.Sprintf(", suppressed until %s", command.FormatTime(a.Order.Until))
 	case a.Order != nil && a.Isolate:
 		s = e.Sprintf("isolate %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
 	case a.Order != nil:
 		s += e.Sprintf(" %s until %s", a.Order.Source, command.FormatTime(a.Order.Until))
 	}
+	s += describeException(e, a)
 	switch {
 	case a.Undone:
 		s += e.T(" (undone)")
@@ -442,6 +452,7 @@ func printDecisionResult(e command.Env, f *command.Flags, out triage.Outcome) er
 	for _, notice := range out.Notices {
 		e.Notef("warning: %s\n", terminal.Clean(e.Message(notice)))
 	}
+	noteSideEffects(f, &out)
 	for _, r := range out.Refused {
 		r.Text = e.Message(r.Text)
 		// Blocking one of the site's own addresses needs confirmation, so show the flag that gives it.

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/exception"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -25,11 +26,13 @@ type falseAlarmOptions struct {
 	reason, match, lower                   string
 	suppress, disable, dryRun, force, over bool
 	hours, days                            int
+	except                                 exception.Conditions
 }
 
 func triageFalseCommand() command.Command {
 	return command.ForNode("triage false",
-		"GROUP… [--reason TEXT] [--match pair|source|target|rule] [--suppress] [--duration 48h] "+
+		"GROUP… [--reason TEXT] [--match pair|source|target|site|rule] [--suppress] [--duration 48h] "+
+			"[--url PATH] [--parameter NAMES] [--program PATH] [--parent PATH] [--account NAME] "+
 			"[--lower LEVEL | --disable] [--days N] [--dry-run] [--force] [--over] [--yes] [--json]", 1, -1,
 		"mark false alarms with the matching open groups, and suppress, lower or disable their rule",
 		`--match also marks the open groups of the same rule: those with the same source and target, source or target at the group's site, or all.
@@ -38,11 +41,20 @@ at this site and below, and need the right "issue". --dry-run only counts what e
 If some of that was handled as an attack, or involves a compromised host or an incident, --force is needed.
 Each step is tried even if another fails.
 
-    fengsui triage false `+exampleGroup+` --match source --suppress --reason "our own scanner"`,
+--url, --parameter, --program, --parent and --account limit the mark and the suppression to the alerts that have all these values.
+--dry-run lists the values. A path that ends in /* or \* covers its folder. With them, --match site covers any address at the group's site.
+
+    fengsui triage false `+exampleGroup+` --match source --suppress --reason "our own scanner"
+    fengsui triage false `+exampleGroup+` --match target --url /bi/query --parameter sql --suppress --reason "reports"`,
 		func(f *command.Flags) command.Action {
 			var o falseAlarmOptions
 			f.StringVar(&o.reason, "reason", "", "why it is done")
-			f.StringVar(&o.match, "match", "", "also the open groups of the same pair, source, target or rule")
+			f.StringVar(&o.match, "match", "", "also the open groups of the same pair, source, target, site or rule")
+			f.Func("url", "only alerts about this path", parseConditionFlag(&o.except.URL))
+			f.Func("parameter", "only attacks in these parameters", parseConditionFlag(&o.except.Parameter))
+			f.Func("program", "only alerts about the program at this path", parseConditionFlag(&o.except.Program))
+			f.Func("parent", "only alerts whose process has this parent", parseConditionFlag(&o.except.Parent))
+			f.Func("account", "only alerts about this account", parseConditionFlag(&o.except.Account))
 			f.BoolVar(&o.suppress, "suppress", false, "silence future alerts of the match")
 			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&o.hours))
 			f.StringVar(&o.lower, "lower", "", "lower the rule to this level")
@@ -68,7 +80,7 @@ func (o *falseAlarmOptions) validate() error {
 	case strings.TrimSpace(o.reason) == "" && !o.dryRun:
 		return command.Usagef("say why with --reason: it is written into the audit")
 	}
-	return nil
+	return o.validateException()
 }
 
 func (o *falseAlarmOptions) run(ctx context.Context, f *command.Flags, c *api.Client) error {
@@ -79,7 +91,8 @@ func (o *falseAlarmOptions) run(ctx context.Context, f *command.Flags, c *api.Cl
 	for _, id := range f.Args {
 		selected = append(selected, triage.ID(id))
 	}
-	preview, err := PreviewFalseAlarm.Call(ctx, c, api.BodyOf(triage.FalseAlarmQuery{Groups: selected, Days: o.days}))
+	query := triage.FalseAlarmQuery{Groups: selected, Days: o.days, Except: o.except}
+	preview, err := PreviewFalseAlarm.Call(ctx, c, api.BodyOf(query))
 	if err != nil {
 		return err
 	}
@@ -90,6 +103,9 @@ func (o *falseAlarmOptions) run(ctx context.Context, f *command.Flags, c *api.Cl
 	}
 	change, err := o.chooseRuleChange(&preview)
 	if err != nil {
+		return err
+	}
+	if err := o.reviewException(f, &preview, match); err != nil {
 		return err
 	}
 	if o.dryRun {
@@ -170,7 +186,7 @@ func (o *falseAlarmOptions) chooseRuleChange(preview *FalseAlarmPreview) (*RuleC
 func (o *falseAlarmOptions) markGroups(
 	ctx context.Context, c *api.Client, selected []triage.ID, match *triage.MatchImpact,
 ) (triage.Outcome, error) {
-	plain := triage.Decision{Verb: triage.MarkFalsePositive, Text: o.reason, Override: o.over}
+	plain := triage.Decision{Verb: triage.MarkFalsePositive, Text: o.reason, Override: o.over, Except: o.except}
 	var all triage.Outcome
 	var suppressErr error
 	remaining := slices.Concat(selected, match.OpenGroups)
@@ -192,6 +208,7 @@ func (o *falseAlarmOptions) markGroups(
 			return all, errors.Join(suppressErr, err)
 		}
 		all.Done = append(all.Done, outcome.Done...)
+		all.Derived = append(all.Derived, outcome.Derived...)
 		all.Refused = append(all.Refused, outcome.Refused...)
 	}
 	return all, suppressErr

@@ -13,7 +13,10 @@ import (
 	"fengsui/node/soc/decisionlog"
 )
 
-const readersInterval = 10 * time.Second
+const (
+	readersInterval = 10 * time.Second
+	reviewInterval  = 10 * time.Second
+)
 
 // openDecisions joins the expiring log with the lasting one.
 func (m *Module) openDecisions(expiring *acts.Log) {
@@ -36,7 +39,7 @@ func (m *Module) checkDecisions(context.Context) (telemetry.State, string) {
 	return telemetry.OK, strings.Join(problems, "; ")
 }
 
-// runGroups loads alert groups, and keeps the bulk actions on them readable for all sites, until ctx ends.
+// runGroups loads alert groups, reviews their marks, and keeps the bulk actions on them readable for all sites, until ctx ends.
 func (m *Module) runGroups(ctx context.Context) error {
 	ctx, group := task.WithContext(ctx)
 	defer group.Close()
@@ -44,6 +47,12 @@ func (m *Module) runGroups(ctx context.Context) error {
 		m.Jobs.Run(ctx, background.Job{
 			Name: "share bulk actions",
 			Pass: background.Every(readersInterval, m.readers.Maintain),
+		})
+	})
+	group.Go(func() {
+		m.Jobs.Run(ctx, background.Job{
+			Name: "review false positives",
+			Pass: background.Every(reviewInterval, m.Service.ReviewMarks),
 		})
 	})
 	return m.Service.Run(ctx)

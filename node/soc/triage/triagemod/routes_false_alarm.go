@@ -25,6 +25,9 @@ type FalseAlarmPreview struct {
 	Partial time.Time            `json:"partial,omitzero" doc:"before this moment groups are missing"`
 	Matches []triage.MatchImpact `json:"matches" doc:"the narrowest first"`
 	Rules   []FalseAlarmRule     `json:"rules" doc:"of the groups: the first five"`
+
+	Variants []triage.Variant `json:"variants" doc:"the details of the groups' alerts, by which they can be excepted"`
+	Warnings []string         `json:"warnings,omitempty" enum:"writable,common" doc:"how an intruder could meet the exception"`
 }
 
 // PreviewFalseAlarm returns the choices for groups that are false alarms.
@@ -88,7 +91,10 @@ func (ad *Adapter) previewFalseAlarm(ctx context.Context, q triage.FalseAlarmQue
 	if err != nil {
 		return FalseAlarmPreview{}, err
 	}
-	out := FalseAlarmPreview{From: impact.From, Partial: impact.Partial, Matches: impact.Matches}
+	out := FalseAlarmPreview{
+		From: impact.From, Partial: impact.Partial, Matches: impact.Matches,
+		Variants: impact.Variants, Warnings: impact.Except.ListWarnings(),
+	}
 	for _, r := range impact.Rules {
 		rule, err := ad.describeRule(ctx, &r)
 		if err != nil {
