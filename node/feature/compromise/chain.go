@@ -27,6 +27,8 @@ type chainStep struct {
 	Key   string          `json:"key"`
 	Stage correlate.Stage `json:"stage,omitempty"`
 	Level int             `json:"level"`
+
+	IsCommunity bool `json:"community,omitempty"`
 }
 
 func (f *finding) isChain() bool { return len(f.Steps) > 0 }
@@ -41,7 +43,13 @@ func countStages(steps []chainStep) int {
 
 func areConclusive(steps []chainStep) bool {
 	isHigh := func(step chainStep) bool { return step.Level <= int(alert.High) }
-	return countStages(steps) >= minChainStages && slices.ContainsFunc(steps, isHigh)
+	return countStages(steps) >= minChainStages && slices.ContainsFunc(steps, isHigh) && !areAllCommunity(steps)
+}
+
+// areAllCommunity reports whether only the community's rules have found the steps. These rules match administrators'
+// work too often to convict a host by themselves.
+func areAllCommunity(steps []chainStep) bool {
+	return !slices.ContainsFunc(steps, func(step chainStep) bool { return !step.IsCommunity })
 }
 
 // isBrokenChain reports whether a finding is a chain that is not conclusive without the removed findings.
@@ -55,7 +63,7 @@ func (f *finding) isBrokenChain(removed []ground) bool {
 func listSteps(members []ground) []chainStep {
 	var steps []chainStep
 	for _, g := range members {
-		steps = append(steps, chainStep{Key: g.Key, Stage: g.Stage, Level: g.Level})
+		steps = append(steps, chainStep{Key: g.Key, Stage: g.Stage, Level: g.Level, IsCommunity: g.IsCommunity})
 	}
 	return steps
 }

@@ -116,6 +116,8 @@ type finding struct {
 	Commands []string `json:"commands,omitempty"`
 	// IsScripted is set if the commands stood in scripts, and none is known to have been started.
 	IsScripted bool `json:"scripted,omitempty"`
+	// IsCommunity is set if the rule comes from a public collection.
+	IsCommunity bool `json:"community,omitempty"`
 	// FirstLogged and LastLogged are the events' own times, if they were read long after they were written.
 	FirstLogged time.Time `json:"first_logged,omitzero"`
 	LastLogged  time.Time `json:"last_logged,omitzero"`
@@ -231,6 +233,7 @@ func findingKey(detector, rule string, asAttacker bool, source ID) string {
 func (f *finding) setContext(c *triage.LogContext) {
 	f.FirstLogged = c.FirstLogged
 	f.LastLogged = c.LastLogged
+	f.IsCommunity = c.IsCommunity
 	f.IsScripted = c.Execution == string(activity.Scripted) || c.Execution == string(activity.Loaded)
 	// A module with many functions must not become a chain by being loaded. An attacker's chains are on another host.
 	if c.Execution == string(activity.Loaded) || f.AsAttacker {

@@ -68,6 +68,7 @@ func (b *batch) addHeldSteps(changed []ID) {
 		for _, chain := range slices.Sorted(maps.Keys(byChain)) {
 			linked := byChain[chain]
 			switch {
+			case areAllCommunity(listSteps(linked)): // they must not turn ordinary acts into their own confirmation
 			case countStages(listSteps(linked)) >= minSevereStages && !isOneText(linked):
 				b.releaseSteps(chain, linked, func(*triage.Group) bool { return true })
 			case slices.ContainsFunc(linked, func(g ground) bool { return !g.IsScripted }):

@@ -150,6 +150,7 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		w.forProcesses.add(e)
 		return
 	}
+	w.matches = sigma.DropDuplicates(w.matches)
 	for i := range w.matches {
 		w.raise(alertOf(&w.matches[i]), e)
 	}
