@@ -86,7 +86,7 @@ type Setup struct {
 
 // SetupStep is one step of the initial setup.
 type SetupStep struct {
-	ID    string `json:"id" enum:"account,home_networks,interface,inputs,evidence,notification,blocking"`
+	ID    string `json:"id" enum:"account,home_networks,interface,inputs,evidence,notification,blocking,community_rules"`
 	State string `json:"state" enum:"open,done,skipped"`
 }
 

@@ -116,7 +116,13 @@ func setUpCollection(ctx context.Context, n *Node) error {
 	// Skip the checklist step that chooses a capture interface. The demo replays its traffic. It has no mirror port,
 	// and must not read the interfaces of this machine.
 	skip := collectormod.SkipRequest{Skipped: true}
-	return errorOnly(api.Call[api.Setup](ctx, c, http.MethodPut, collectormod.RouteSetup+"/interface", nil, skip))
+	skipStep := func(step string) error {
+		return errorOnly(api.Call[api.Setup](ctx, c, http.MethodPut, collectormod.RouteSetup+"/"+step, nil, skip))
+	}
+	if n.Site == province { // the demo downloads nothing
+		return errors.Join(skipStep("interface"), skipStep("community_rules"))
+	}
+	return skipStep("interface")
 }
 
 // deviceAlertLine lets the demo's sites list a security device. Its level is too low to enter the list of alerts.

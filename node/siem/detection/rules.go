@@ -341,6 +341,14 @@ func (r *Rules) installSigma(set *sigma.Set) int {
 	return r.sigmaRuleCount
 }
 
+// HasCommunityRules reports whether some of SigmaHQ's rules are in force, however they have come.
+func (r *Rules) HasCommunityRules() bool {
+	r.Mu.Lock()
+	set := r.sigmaRules
+	r.Mu.Unlock()
+	return set != nil && slices.ContainsFunc(set.Rules(), (*sigma.Rule).IsCommunity)
+}
+
 // SigmaGroups returns the highest number of groups in any correlation, and the number evicted since the start.
 func (r *Rules) SigmaGroups() (maxGroups int64, evicted uint64) {
 	r.Mu.Lock()

@@ -281,18 +281,25 @@ func (m *Manager) KeepEvidence(ctx context.Context, keep bool) (api.EvidenceSett
 
 // Steps of the setup.
 const (
-	stepAccount      = "account"
-	stepHome         = "home_networks"
-	stepInterface    = "interface"
-	stepInputs       = "inputs"
-	stepEvidence     = "evidence"
-	stepNotification = "notification"
-	stepBlocking     = "blocking"
+	stepAccount        = "account"
+	stepHome           = "home_networks"
+	stepInterface      = "interface"
+	stepInputs         = "inputs"
+	stepEvidence       = "evidence"
+	stepNotification   = "notification"
+	stepBlocking       = "blocking"
+	stepCommunityRules = "community_rules"
 )
 
-// Setup returns the progress of the initial setup. The caller reports whether the site has its accounts, whether
-// alerts notify anyone, and whether a blocking method is chosen.
-func (m *Manager) Setup(hasAccounts, hasNotifications, hasBlocking bool) api.Setup {
+// SiteSetup holds the progress of the steps that concern the whole site.
+type SiteSetup struct {
+	HasAccounts, HasNotifications, HasBlocking bool
+	// Only the top site is offered the community's rules, because the others get them from it.
+	IsTop, HasCommunityRules bool
+}
+
+// Setup returns the progress of the initial setup.
+func (m *Manager) Setup(site SiteSetup) api.Setup {
 	current := m.current.Load()
 	enabled := func(it item) bool { return it.disabledErr == nil }
 	out := api.Setup{Complete: true}
@@ -300,14 +307,18 @@ func (m *Manager) Setup(hasAccounts, hasNotifications, hasBlocking bool) api.Set
 		id   string
 		done bool
 	}{
-		{stepAccount, hasAccounts},
+		{stepAccount, site.HasAccounts},
 		{stepHome, current.homeNetworks().Origin != api.OriginDefault},
 		{stepInterface, slices.ContainsFunc(current.sources, enabled)},
 		{stepInputs, slices.ContainsFunc(current.inputs, enabled)},
 		{stepEvidence, current.evidence().Origin != api.OriginDefault},
-		{stepNotification, hasNotifications},
-		{stepBlocking, hasBlocking},
+		{stepNotification, site.HasNotifications},
+		{stepBlocking, site.HasBlocking},
+		{stepCommunityRules, site.HasCommunityRules},
 	} {
+		if step.id == stepCommunityRules && !site.IsTop {
+			continue
+		}
 		stepState := "done"
 		if !step.done {
 			stepState = "skipped"
@@ -323,9 +334,9 @@ func (m *Manager) Setup(hasAccounts, hasNotifications, hasBlocking bool) api.Set
 
 // Skip sets whether a setup step is skipped at this node.
 func (m *Manager) Skip(ctx context.Context, step string, skipped bool) error {
-	if !slices.Contains([]string{stepInterface, stepInputs, stepNotification}, step) {
-		return api.Problemf(api.CodeBadRequest, "", "only %s, %s and %s can be skipped", stepInterface, stepInputs,
-			stepNotification)
+	if !slices.Contains([]string{stepInterface, stepInputs, stepNotification, stepCommunityRules}, step) {
+		return api.Problemf(api.CodeBadRequest, "", "only %s, %s, %s and %s can be skipped", stepInterface, stepInputs,
+			stepNotification, stepCommunityRules)
 	}
 	return m.change(ctx, func(_ *state, s *stored) (string, error) {
 		s.Skipped = slices.DeleteFunc(slices.Clone(s.Skipped), func(other string) bool { return other == step })

@@ -235,10 +235,11 @@ func TestTheChecklistEnds(t *testing.T) {
 	b.wants("", errors.Join(home, evidence, b.source("", config.Values{"interface": "eth1"}),
 		b.Skip(t.Context(), "inputs", true)))
 	b.wants(api.CodeBadRequest, b.Skip(t.Context(), "account", true))
-	if b.Setup(true, false, true).Complete || b.Setup(false, true, true).Complete ||
-		b.Setup(true, true, false).Complete ||
-		!newBench(t, b.dir, "").Setup(true, true, true).Complete {
-		t.Errorf("%+v", b.Setup(true, true, true))
+	if b.Setup(SiteSetup{HasAccounts: true, HasBlocking: true}).Complete ||
+		b.Setup(SiteSetup{HasNotifications: true, HasBlocking: true}).Complete ||
+		b.Setup(SiteSetup{HasAccounts: true, HasNotifications: true}).Complete ||
+		!newBench(t, b.dir, "").Setup(SiteSetup{HasAccounts: true, HasNotifications: true, HasBlocking: true}).Complete {
+		t.Errorf("%+v", b.Setup(SiteSetup{HasAccounts: true, HasNotifications: true, HasBlocking: true}))
 	}
 }
 
@@ -283,4 +284,27 @@ func FuzzParseNetworks(f *testing.F) {
 			t.Errorf("%v reads as %v", list, again)
 		}
 	})
+}
+
+func TestOnlyTheTopSiteIsOfferedTheCommunityRules(t *testing.T) {
+	b := newBench(t, t.TempDir(), "")
+	expect := func(site SiteSetup, want string) {
+		t.Helper()
+		got := "absent"
+		for _, step := range b.Setup(site).Steps {
+			if step.ID == stepCommunityRules {
+				got = step.State
+			}
+		}
+		if got != want {
+			t.Errorf("Setup(%+v): the step is %s, want %s", site, got, want)
+		}
+	}
+	expect(SiteSetup{}, "absent")
+	expect(SiteSetup{IsTop: true}, "open")
+	if err := b.Skip(t.Context(), stepCommunityRules, true); err != nil {
+		t.Fatal(err)
+	}
+	expect(SiteSetup{IsTop: true}, "skipped")
+	expect(SiteSetup{IsTop: true, HasCommunityRules: true}, "done")
 }

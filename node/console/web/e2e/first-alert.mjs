@@ -50,7 +50,7 @@ await onEmptyInstall(async ({ page, folder, step, logIn, visit, inServerNetwork,
   })
 
   await step('the top bar leads back; home networks are read as typed', async () => {
-    await page.getByRole('link', { name: '初始设置 3/7' }).click()
+    await page.getByRole('link', { name: '初始设置 3/8' }).click()
     await page.fill('#home_networks textarea', '10.106.0.0/33')
     await press('#home_networks', '保存')
     await sees('#home_networks', '第 1 项“10.106.0.0/33”无法识别')
@@ -86,6 +86,13 @@ await onEmptyInstall(async ({ page, folder, step, logIn, visit, inServerNetwork,
     await done('blocking')
     await sees('#blocking .tested', '测试通过')
     assert.doesNotMatch(await inServerNetwork('nft', 'list', 'ruleset'), /fengsui_test|elements/)
+  })
+
+  await step('the top site is offered the community rules, and may skip them', async () => {
+    await press('#community_rules', '使用离线包')
+    await sees('#community_rules', 'fengsui updates pack sigmahq')
+    await press('#community_rules', '暂不需要，跳过')
+    await sees('#community_rules', '已跳过')
   })
 
   await step('notification completes the list, which leaves the top bar', async () => {

@@ -132,5 +132,11 @@ func (h settingsHandler) Setup() (api.Setup, error) {
 	if err != nil {
 		return api.Setup{}, err
 	}
-	return h.Manager.Setup(hasRequiredStaff, canNotify, h.m.Hooks.HasBlocking()), nil
+	return h.Manager.Setup(settings.SiteSetup{
+		HasAccounts:       hasRequiredStaff,
+		HasNotifications:  canNotify,
+		HasBlocking:       h.m.Hooks.HasBlocking(),
+		IsTop:             h.m.Parent().GetSite() == "",
+		HasCommunityRules: h.m.detection.Rules.HasCommunityRules(),
+	}), nil
 }

@@ -18,6 +18,7 @@ import SelfTest from './sensors/SelfTest.vue'
 import { useCollectionSettings } from './sensors/settings'
 import Accounts from './setup/Accounts.vue'
 import BlockingMethod from './setup/BlockingMethod.vue'
+import CommunityRules from './setup/CommunityRules.vue'
 import Notification from './setup/Notification.vue'
 
 /** The setup checklist of a node. Each step is done on this page, in any order. */
@@ -27,7 +28,7 @@ const { data: settings, error: loadError, reload: reloadSettings } = useCollecti
 const { run, error: actionError } = useAction()
 const reload = () => Promise.all([reloadSteps(), reloadSettings()])
 /** The steps that can be skipped. A step's state is `open`, `done` or `skipped`. */
-const optional = ['interface', 'inputs', 'notification']
+const optional = ['interface', 'inputs', 'notification', 'community_rules']
 const skip = (step: string, skipped: boolean) =>
   run(() => unwrap(client.PUT('/api/v1/setup/{step}', { params: { path: { step } }, body: { skipped } })).then(reload))
 
@@ -80,6 +81,7 @@ watch(
           <CollectorList v-else-if="id === 'inputs'" kind="inputs" :settings @changed="reload" />
           <EvidenceRetention v-else-if="id === 'evidence'" :evidence="settings.evidence" @changed="reload" />
           <BlockingMethod v-else-if="id === 'blocking'" @changed="reload" />
+          <CommunityRules v-else-if="id === 'community_rules'" @changed="reload" />
           <Notification v-else @changed="reload" />
         </div>
       </li>

@@ -5,7 +5,6 @@ import { useParam } from '../url-state'
 import { client, unwrap, type Schemas } from '../api/client'
 import { useAction, useLoad } from '../load'
 import AddButton from '../parts/AddButton.vue'
-import ConfirmDialog from '../parts/ConfirmDialog.vue'
 import CloseButton from '../parts/CloseButton.vue'
 import DataTable from '../parts/DataTable.vue'
 import SplitView from '../parts/SplitView.vue'
@@ -14,14 +13,15 @@ import ErrorMessage from '../parts/ErrorMessage.vue'
 import { hasRight } from '../session'
 import { toast } from '../toast'
 import { tree } from '../tree'
-import { translateServerText, translateValue } from '../words/node'
+import { translateServerText } from '../words/node'
 import { formatCount } from '../words/format'
 import { formatMinute } from '../words/time'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
+import EnableSourceDialog from './policies/EnableSourceDialog.vue'
 import OfflinePackages from './policies/OfflinePackages.vue'
 import { policyLink } from './policies/policy'
 import SkippedRules from './policies/SkippedRules.vue'
-import { describeUpdateResult } from './policies/updates'
+import { describeUpdateResult, licenceOf, titleOf } from './policies/updates'
 import CompileProgress from './policies/CompileProgress.vue'
 
 type Source = Schemas['UpdateSource']
@@ -41,13 +41,6 @@ const chosen = computed(() => data.value?.sources.find((s) => s.name === chosenN
 const enabling = ref<Source>()
 /** The values of the settings form while it is open. A new source has no name yet. */
 const editing = ref<Partial<Settings>>()
-/** Translates a text about a source. `translateValue` returns the name itself if there is no translation. */
-function translatedOrUndefined(group: string, s: Source) {
-  const text = translateValue(group, s.name)
-  return text === s.name ? undefined : text
-}
-const titleOf = (s: Source) => translatedOrUndefined('updates.titles', s) ?? s.title ?? s.name
-const licenceOf = (s: Source) => translatedOrUndefined('updates.terms', s) ?? s.licence
 const sourceParams = (source: string) => ({ params: { path: { name: source } } })
 const save = ({ name: source, ...body }: Settings) =>
   unwrap(client.POST('/api/v1/updates/sources/{name}', { ...sourceParams(source), body }))
@@ -87,15 +80,9 @@ function fields(): Field[] {
   return canResetUrl ? [...commonFields, { name: 'default_url', type: 'checkbox' }] : commonFields
 }
 
-async function setEnabled(s: Source, enabled: boolean) {
-  await save({ name: s.name, enabled })
-  enabling.value = undefined
-  await reload()
-}
-
 /** Disables a source at once, or asks for confirmation before enabling it. */
 function toggleEnabled(s: Source) {
-  if (s.enabled) void run(() => setEnabled(s, false))
+  if (s.enabled) void run(() => save({ name: s.name, enabled: false }).then(reload))
   else enabling.value = s
 }
 
@@ -125,7 +112,7 @@ const columns = computed(() => [
         {{ t('updates.add') }}
       </AddButton>
     </header>
-    <ErrorMessage :text="error || (enabling ? '' : actionError)" />
+    <ErrorMessage :text="error || actionError" />
     <DataTable
       v-if="data"
       v-slot="{ row: s }"
@@ -160,20 +147,7 @@ const columns = computed(() => [
         </span>
       </td>
     </DataTable>
-    <ConfirmDialog
-      v-if="enabling"
-      :title="t('updates.confirm_enable', { name: titleOf(enabling) })"
-      :consequences="[
-        t('updates.download_note', { url: enabling.url ?? '—', n: enabling.hours }),
-        t(enabling.at_once || enabling.kind === 'indicators' ? 'updates.immediate_note' : 'updates.staged_note'),
-        ...(enabling.licence ? [`${t('updates.licence')}: ${licenceOf(enabling)}`] : []),
-      ]"
-      :confirm-label="t('updates.enable')"
-      :ready="!busy"
-      :error="actionError"
-      @confirmed="run(() => setEnabled(enabling!, true))"
-      @cancel="enabling = undefined"
-    />
+    <EnableSourceDialog v-if="enabling" :source="enabling" @done="reload" @close="enabling = undefined" />
     <EditDialog
       v-if="editing"
       :title="editing.name ?? t('updates.add')"

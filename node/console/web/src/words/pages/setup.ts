@@ -41,6 +41,25 @@ export default {
       add: ['新增用户', 'Add a user'],
       password: ['{name} 的初始口令，只显示这一次', 'Initial password for {name}, shown only once'],
     },
+    community_rules: {
+      title: ['社区规则', 'Community rules'],
+      help: [
+        'SigmaHQ 的高危和严重级别日志规则可发现内置检测未覆盖的少见手法，并自动下发到各下级站点。仅凭这些规则不会判定主机失陷。',
+        "SigmaHQ's high and critical log rules find rare techniques that built-in detection misses, and go to all sites below. They never mark a host as compromised by themselves.",
+      ],
+      none: ['尚未从该更新源获取规则。', 'No rules have been taken from this source.'],
+      online: ['在线订阅', 'Subscribe online'],
+      package: ['使用离线包', 'Use an offline package'],
+      settings: ['镜像与代理设置', 'Mirror and proxy settings'],
+      pack: [
+        '在可访问互联网的电脑上执行以下命令，然后在下方添加输出的密钥指纹，并上传生成的文件：',
+        'Run these on a machine with Internet access. Then add the printed fingerprint below, and upload the file:',
+      ],
+      no_right: [
+        '需要签发策略的权限。请安全管理员在“规则更新”中启用“SigmaHQ 核心规则”。',
+        'This needs the right to issue policies. Ask a security administrator to enable “SigmaHQ core rules” under Rule updates.',
+      ],
+    },
     home_networks: {
       title: ['内网网段', 'Home networks'],
       help: [
