@@ -3,6 +3,7 @@ e2e-first-alert: build ## from an empty folder to an alert on live traffic, by o
 	@$(MAKE) --no-print-directory debian DEBIAN="chromium fonts-noto-cjk iproute2 nftables"
 	node node/console/web/e2e/first-alert.mjs bin/fengsui
 	node node/console/web/e2e/small-console.mjs bin/fengsui
+	node node/console/web/e2e/exceptions.mjs bin/fengsui
 
 .PHONY: e2e-officer-day
 e2e-officer-day: build ## the day of a site's only officer in Chromium, with real nftables, in a network namespace

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
+import { formatConditions } from './exception'
 import { formatPerson } from './group'
 import OrderStatus from './OrderStatus.vue'
 import type { Schemas } from '../../api/client'
@@ -17,6 +18,7 @@ const { t, te } = useI18n()
 function actionKeyOf(a: Schemas['TriageAct']) {
   // A claim is `late` if a user at another site had claimed the group first.
   if (a.late) return 'alerts.history.late'
+  if (a.except && a.verb === 'note') return 'false_alarm.except.added'
   return a.isolate ? 'alerts.history.isolate' : `alerts.history.${a.verb}`
 }
 /** An action that the console has no message for is shown by its raw verb. */
@@ -40,6 +42,10 @@ const undoable = (a: Schemas['TriageAct']) =>
           {{ describeAction(a) }}
         </component>
         <p v-if="a.text" class="second text">{{ a.text }}</p>
+        <p v-if="a.except" class="second text">
+          {{ t('false_alarm.except.only', { conditions: formatConditions(a.except) }) }}
+        </p>
+        <p v-if="a.automatic" class="second">{{ t(`false_alarm.automatic.${a.automatic}`) }}</p>
         <OrderStatus v-if="a.order && !a.undone" :act="a" />
       </div>
       <button v-if="undoable(a)" class="link" @click="$emit('undo', a.id)">{{ t('word.undo') }}</button>

@@ -1,6 +1,8 @@
 <script setup lang="ts">
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { Conditions } from './exception'
+import ExceptionFields from './ExceptionFields.vue'
 import {
   applyPlan,
   describeProgress,
@@ -57,6 +59,7 @@ const days = ref(initialDays)
 const match = ref<Match>((remedy && matchOfRemedy[remedy]) ?? 'selected')
 const wantsSuppression = ref(!!remedy?.startsWith('suppress'))
 const suppressDays = ref(30)
+const except = ref<Conditions>()
 const ruleIndex = ref(0)
 /** The line of the chosen override, or '' to leave the rule as it is. */
 const changeLine = ref('')
@@ -65,8 +68,14 @@ const overrule = ref(false)
 
 const ids = groups.map((g) => g.id)
 const preview = useLoad(
-  (o) => unwrap(client.POST('/api/v1/triage/false-alarm-preview', { ...o, body: { groups: ids, days: +days.value } })),
-  { watch: () => days.value },
+  (o) =>
+    unwrap(
+      client.POST('/api/v1/triage/false-alarm-preview', {
+        ...o,
+        body: { groups: ids, days: +days.value, except: except.value },
+      }),
+    ),
+  { watch: () => [days.value, except.value] },
 )
 const periods = computed(() => (['7', '30'] as const).map((n) => ({ value: n, label: t('false_alarm.days', { n }) })))
 const chosenMatch = computed(() => preview.data.value?.matches.find((m) => m.match === match.value))
@@ -85,6 +94,21 @@ watch(
   { once: true },
 )
 
+// Somebody who chooses a condition wants an exception, usually for the one server or host.
+watch(
+  () => !!except.value,
+  (hasConditions) => {
+    wantsSuppression.value = hasConditions
+    changeLine.value = ''
+    const hasTarget = preview.data.value?.matches.some((m) => m.match === 'target')
+    if (!hasConditions) match.value = 'selected'
+    else if (['selected', 'rule'].includes(match.value)) match.value = hasTarget ? 'target' : 'site'
+  },
+)
+const selectedMatch = computed(() => preview.data.value?.matches[0])
+const isUnmatched = computed(() => !!except.value && selectedMatch.value?.impact.alerts === 0)
+const warnings = computed(() => (suppresses.value && preview.data.value?.warnings) || [])
+
 const plan = computed<FalseAlarmPlan>(() => {
   const marksSample = suppresses.value || groups[0]!.state === 'open'
   // Lowering a rule is no verdict on its sample.
@@ -94,6 +118,7 @@ const plan = computed<FalseAlarmPlan>(() => {
     reason: reason.value,
     mark: mayTriage ? [...selected, ...(chosenMatch.value?.open_groups ?? [])] : [],
     suppress: suppresses.value ? { match: suppress, hours: suppressDays.value * 24, groups: ids } : undefined,
+    except: except.value,
     change: change.value,
     // Agreeing with a colleague's verdict overrules nobody.
     overrule: overrule.value || (groups.every((g) => g.state === 'false') && !chosenMatch.value?.open_groups.length),
@@ -110,22 +135,31 @@ const risks = computed(() => {
 })
 // The user accepts the risks that were shown, and not those of a later choice.
 watch(
-  () => JSON.stringify(risks.value),
+  () => JSON.stringify([risks.value, warnings.value]),
   () => (riskAccepted.value = false),
 )
-const needsAcceptance = computed(() => reachesFurther.value && risks.value.length > 0)
+const needsAcceptance = computed(() => reachesFurther.value && risks.value.length + warnings.value.length > 0)
 
 const effects = computed(() => {
   const describe = (key: string, impact: MatchImpact['impact']) =>
     t(key, { days: days.value, alerts: formatCount(impact.alerts), groups: formatCount(impact.groups) })
   const action = change.value?.action
   const moreOpen = mayTriage && chosenMatch.value?.more_open
+  if (isUnmatched.value) return [t('false_alarm.except.unmatched')]
+  const marked = plan.value.mark.length - (selectedMatch.value?.mixed ?? 0)
+  const describeCount = (kind: 'derived' | 'mixed' | 'unknown') => {
+    const n = plan.value.mark.length > 0 && chosenMatch.value?.[kind]
+    return n && t(`false_alarm.effect.${kind}`, { n: formatCount(n) })
+  }
   return [
-    plan.value.mark.length > 0 && t('false_alarm.effect.mark', { n: formatCount(plan.value.mark.length) }),
+    marked > 0 && t('false_alarm.effect.mark', { n: formatCount(marked) }),
+    describeCount('derived'),
+    describeCount('mixed'),
     moreOpen && t('false_alarm.effect.more', { n: formatCount(moreOpen) }),
     suppresses.value && action !== 'disable' && describe('false_alarm.effect.hide', chosenMatch.value!.impact),
     action &&
       describe(action === 'disable' ? 'false_alarm.effect.hide' : 'false_alarm.effect.lower', rule.value!.impact),
+    describeCount('unknown'),
   ].filter((text): text is string => !!text)
 })
 
@@ -154,7 +188,7 @@ const { run, busy, error } = useAction()
 /** Once a part of the plan is done, the options are fixed, so that a retry completes the same plan. */
 const completedSteps = computed(() => describeProgress(progress))
 const isReady = computed(() => {
-  const hasWork = plan.value.mark.length > 0 || !!change.value
+  const hasWork = (plan.value.mark.length > 0 && !isUnmatched.value) || !!change.value
   // A verdict on the selected groups alone does not wait for the counts.
   const isCounted = !reachesFurther.value || (!!chosenMatch.value && !preview.busy.value && !preview.error.value)
   return hasWork && isCounted && !busy.value && (!needsAcceptance.value || riskAccepted.value)
@@ -211,6 +245,11 @@ function submitOnEnter(e: KeyboardEvent) {
       </label>
       <p v-if="!mayTriage" class="note">{{ t('false_alarm.no_triage_right') }}</p>
       <template v-else-if="preview.data.value">
+        <ExceptionFields
+          v-if="preview.data.value.variants.length"
+          v-model="except"
+          :variants="preview.data.value.variants"
+        />
         <div class="matches" role="radiogroup" :aria-label="t('false_alarm.scope')">
           <p class="second">{{ t('false_alarm.scope') }}</p>
           <label v-for="m in preview.data.value.matches" :key="m.match" class="option">
@@ -238,7 +277,7 @@ function submitOnEnter(e: KeyboardEvent) {
         <p v-else class="note">{{ suppressionHint }}</p>
       </template>
       <RuleChangeField
-        v-if="preview.data.value"
+        v-if="preview.data.value && !except"
         v-model="changeLine"
         v-model:rule-index="ruleIndex"
         :rules="preview.data.value.rules"
@@ -253,8 +292,10 @@ function submitOnEnter(e: KeyboardEvent) {
         {{ t('alerts.partial', { at: formatTime(preview.data.value.partial) }) }}
       </p>
       <ErrorMessage :text="preview.error.value" />
-      <div v-if="risks.length" class="risks" role="alert">
-        <b class="warn">{{ t('false_alarm.risk.title') }}</b>
+      <div v-if="risks.length || warnings.length" class="risks" role="alert">
+        <b v-if="warnings.length" class="warn">{{ t('false_alarm.warning.title') }}</b>
+        <p v-for="warning in warnings" :key="warning">{{ t(`false_alarm.warning.${warning}`) }}</p>
+        <b v-if="risks.length" class="warn">{{ t('false_alarm.risk.title') }}</b>
         <p v-for="{ kind, n } in risks" :key="kind">{{ t(`false_alarm.risk.${kind}`, { n: formatCount(n) }) }}</p>
         <label v-if="needsAcceptance" class="inline">
           <input v-model="riskAccepted" type="checkbox" name="accept" />

@@ -82,6 +82,8 @@ const isTraceable = computed(() => businessSystem.value && alert.events?.length 
 const reasons = computed(() => alert.metadata?.[locale.value === 'zh' ? 'why_zh' : 'why'])
 /** True if no rule, reason or built-in detection explains the alert. Its indicator or message is shown instead. */
 const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.value && !alert.metadata?.why && !builtin)
+/** The reasons quote one parameter, which may be the harmless one. */
+const parameters = computed(() => alert.metadata?.fengsui_detail_parameter?.[0] ?? '')
 </script>
 
 <template>
@@ -102,6 +104,11 @@ const lacksExplanation = computed(() => !ruleText.value && !ruleRequest.busy.val
     <ClassGuidance :alert="alert" />
     <p v-for="reason in reasons" :key="reason" class="reason">
       {{ escapeText(formatReason(reason)) }}
+    </p>
+    <p v-if="parameters.includes(',')" class="warn">{{ t('false_alarm.except.several', { parameters }) }}</p>
+    <p v-if="alert.metadata?.fengsui_community" class="note">{{ t('community_rule.origin') }}</p>
+    <p v-for="title in alert.metadata?.fengsui_also_matched" :key="title" class="note">
+      {{ t('community_rule.also_matched', { title }) }}
     </p>
     <CallChart :metadata="alert.metadata" />
     <RuleMatch :rule="ruleText" :signature="!!alert.sid" :hits="exhibit?.hits" />

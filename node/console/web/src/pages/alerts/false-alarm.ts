@@ -19,6 +19,8 @@ export interface FalseAlarmPlan {
   mark: string[]
   /** The suppression, which is ordered on each of `groups` and also marks them. */
   suppress?: { match: Decision['suppress']; hours: number; groups: string[] }
+  /** The conditions to which the marks and the suppression are limited. */
+  except?: Decision['except']
   change?: RuleChange
   /** Whether to act on groups that another user holds. */
   overrule?: boolean
@@ -28,6 +30,8 @@ export interface FalseAlarmPlan {
 export interface FalseAlarmProgress {
   receipts: Receipt[]
   suppressedGroups: string[]
+  /** How many derived groups the node has marked. It reopens them itself after an undo. */
+  derived: number
   change?: RuleChange
   /** The messages about the steps that wait for a second person's approval. */
   pending: { suppress?: string; rule?: string }
@@ -40,6 +44,7 @@ export interface FalseAlarmProgress {
 export const newProgress = (): FalseAlarmProgress => ({
   receipts: [],
   suppressedGroups: [],
+  derived: 0,
   pending: {},
   failures: [],
   contested: false,
@@ -56,7 +61,7 @@ function recordError(progress: FalseAlarmProgress, step: 'suppress' | 'rule', e:
   else progress.failures.push(t(`false_alarm.failed.${step}`, { reason }))
 }
 
-async function orderSuppression({ suppress, reason, overrule }: FalseAlarmPlan, progress: FalseAlarmProgress) {
+async function orderSuppression({ suppress, except, reason, overrule }: FalseAlarmPlan, progress: FalseAlarmProgress) {
   const groups = suppress?.groups.filter((id) => !progress.suppressedGroups.includes(id))
   if (!suppress || !groups?.length || progress.pending.suppress) return
   const body: Decision = {
@@ -65,11 +70,13 @@ async function orderSuppression({ suppress, reason, overrule }: FalseAlarmPlan, 
     groups,
     suppress: suppress.match,
     hours: suppress.hours,
+    except,
     over: overrule,
   }
   try {
-    const { done, refused } = await unwrap(client.POST('/api/v1/triage/acts', { body }))
+    const { done, refused, derived = [] } = await unwrap(client.POST('/api/v1/triage/acts', { body }))
     progress.receipts.push(...done)
+    progress.derived += derived.length
     progress.suppressedGroups.push(...done.map((receipt) => receipt.group))
     progress.contested ||= refused.some((r) => r.code === 'held')
     if (refused[0]) progress.failures.push(t('false_alarm.failed.suppress', { reason: describeRefusal(refused[0]) }))
@@ -78,7 +85,7 @@ async function orderSuppression({ suppress, reason, overrule }: FalseAlarmPlan, 
   }
 }
 
-async function markGroups({ mark, reason, overrule }: FalseAlarmPlan, progress: FalseAlarmProgress) {
+async function markGroups({ mark, except, reason, overrule }: FalseAlarmPlan, progress: FalseAlarmProgress) {
   const marked = new Set(progress.receipts.map((receipt) => receipt.group))
   const remaining = mark.filter((id) => !marked.has(id))
   const refusals: Refusal[] = []
@@ -87,9 +94,10 @@ async function markGroups({ mark, reason, overrule }: FalseAlarmPlan, progress: 
   for (let start = 0; start < remaining.length; start += maxBulkGroups) {
     const groups = remaining.slice(start, start + maxBulkGroups)
     try {
-      const body: Decision = { verb: 'false', text: reason, groups, over: overrule }
-      const { done, refused } = await unwrap(client.POST('/api/v1/triage/acts', { body }))
+      const body: Decision = { verb: 'false', text: reason, groups, except, over: overrule }
+      const { done, refused, derived = [] } = await unwrap(client.POST('/api/v1/triage/acts', { body }))
       progress.receipts.push(...done)
+      progress.derived += derived.length
       refusals.push(...refused)
     } catch (e) {
       fail(remaining.length - start, describeError(e))
@@ -123,10 +131,21 @@ export async function applyPlan(plan: FalseAlarmPlan, progress: FalseAlarmProgre
 }
 
 /** Returns a sentence for each step that was done or waits for approval. */
-export function describeProgress({ receipts, suppressedGroups, change, pending }: FalseAlarmProgress): string[] {
-  const marked = new Set(receipts.map((receipt) => receipt.group)).size
+export function describeProgress({
+  receipts,
+  suppressedGroups,
+  derived,
+  change,
+  pending,
+}: FalseAlarmProgress): string[] {
+  const countGroups = (isMixed: boolean) =>
+    new Set(receipts.filter((r) => !!r.mixed === isMixed).map((r) => r.group)).size
+  const marked = countGroups(false)
+  const mixed = countGroups(true)
   return [
     marked > 0 && t('alerts.action_done.false', { n: formatCount(marked) }),
+    derived > 0 && t('false_alarm.done.derived', { n: formatCount(derived) }),
+    mixed > 0 && t('false_alarm.done.mixed', { n: formatCount(mixed) }),
     suppressedGroups.length > 0 && t('false_alarm.done.suppress'),
     change && t(`false_alarm.done.${change.action}`),
     pending.suppress,

@@ -6,15 +6,16 @@ import { allSites, nameOf } from '../../tree'
 import { i18n } from '../../words'
 import { formatCount } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
+import { formatConditions } from '../alerts/exception'
 
 const { t } = i18n.global
 const maxNoticesInToast = 2
 
 /** Names an order's address or host, or the alerts that it silences. */
-export function formatTarget({ target, alerts }: Order): string {
+export function formatTarget({ target, alerts, except }: Order): string {
   if (!alerts) return target
   const ends = (alerts.source || alerts.destination) && `${alerts.source || '*'} → ${alerts.destination || '*'}`
-  return joinParts(alerts.rule, alerts.indicator, alerts.entity, ends)
+  return joinParts(alerts.rule, alerts.indicator, alerts.entity, ends, formatConditions(except))
 }
 
 export const formatOrder = (order: Order) => `${t(`orders.action.${order.action}`)} ${formatTarget(order)}`

@@ -7,6 +7,7 @@ import ContentSection from '../../parts/ContentSection.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { nameOf } from '../../tree'
 import { formatTime } from '../../words/format'
+import { formatConditions, parseConditions } from '../alerts/exception'
 import { policyLink, fetchPolicyContent, type Policy } from './policy'
 
 /**
@@ -26,7 +27,9 @@ async function entriesOf(policy: Policy) {
     const hasExpired = Date.parse(until) < serverTime() // false without `until`
     if (valueIn(line, 'rule') !== String(sid) || hasExpired) return []
     const endpoints = `${valueIn(line, 'source') || '*'} → ${valueIn(line, 'target') || '*'}`
-    return [{ policy, site: valueIn(line, 'site'), until, endpoints }]
+    return [
+      { policy, site: valueIn(line, 'site'), until, endpoints, conditions: formatConditions(parseConditions(line)) },
+    ]
   })
 }
 const { data: entries, error } = useLoad(async (o) => {
@@ -41,6 +44,7 @@ const { data: entries, error } = useLoad(async (o) => {
     <p v-if="entries?.length === 0" class="second">{{ t('rules.no_suppressions') }}</p>
     <div v-for="(e, i) in entries" :key="i">
       <RouterLink class="plain" :to="policyLink(e.policy)">{{ e.endpoints }}</RouterLink>
+      <p v-if="e.conditions">{{ t('false_alarm.except.only', { conditions: e.conditions }) }}</p>
       <p class="note">
         {{ nameOf(e.site) || t('policies.everywhere') }} ·
         {{ e.until ? t('rules.until', { at: formatTime(e.until) }) : t('rules.no_expiry') }}

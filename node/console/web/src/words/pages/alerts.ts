@@ -176,6 +176,7 @@ export default {
       ],
       no_attacker: ['这条告警没有攻击源地址，无法封禁', 'This alert has no attacker address to block'],
       full: ['指令未下达：{text}', 'The order was not given: {text}'],
+      unmatched: ['该组没有满足例外条件的告警', 'None of its alerts meets the conditions of the exception'],
       no_victim: ['无法判定受害主机', 'Cannot determine the victim host'],
       broad: [
         '这条告警没有规则号或这一端的地址，抑制会波及别的告警',

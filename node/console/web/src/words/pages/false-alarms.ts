@@ -13,6 +13,7 @@ export default {
       pair: ['同一规则，来源和目标都相同', 'Same rule, source and target'],
       source: ['同一规则，来源相同', 'Same rule and source'],
       target: ['同一规则，目标相同', 'Same rule and target'],
+      site: ['同一规则，所属站点内的任何主机', 'Same rule, any host of its site'],
       rule: ['该规则的全部告警', 'All alerts of the rule'],
     },
     counts: ['{alerts} 条告警，{groups} 组，其中 {open} 组待处置', 'Alerts: {alerts}, groups: {groups}, open: {open}'],
@@ -26,6 +27,40 @@ export default {
       '这些告警没有规则号或来自第三方平台，无法抑制。',
       'These alerts name no rule or come from a third-party platform, so they cannot be suppressed.',
     ],
+    except: {
+      title: ['例外条件（可选，须同时满足）', 'Except only alerts with all of these (optional)'],
+      url: ['URL 路径', 'URL path'],
+      parameter: ['参数', 'Parameter'],
+      program: ['程序', 'Program'],
+      parent: ['父进程', 'Parent'],
+      account: ['账号', 'Account'],
+      help: [
+        '不满足条件的照常告警。路径最后一段写作 * 表示整个目录。',
+        'Anything else still alerts. A * as the last part of a path covers its folder.',
+      ],
+      unmatched: ['所选告警均不满足这些条件。', 'None of the selected alerts meets these conditions.'],
+      several: ['多个参数中均有发现：{parameters}', 'Found in several parameters: {parameters}'],
+      only: ['仅限：{conditions}', 'Only for: {conditions}'],
+      added: [
+        '添加了例外；该组另有其他告警，状态不变',
+        'added an exception; the group has other alerts and keeps its state',
+      ],
+    },
+    // Keyed by the API's warnings about an exception.
+    warning: {
+      title: ['入侵者可能利用这条例外：', 'An intruder could meet this exception:'],
+      writable: ['普通用户可能有权在该路径放置程序。', 'Ordinary users may be able to put a program at that path.'],
+      common: [
+        '入侵者也会使用该程序，建议同时限定专用的父进程或账号。',
+        'Intruders use that program too. Add a parent or an account that only this job has.',
+      ],
+    },
+    // Keyed by the API's reasons for an action that the node has taken itself.
+    automatic: {
+      cause_false: ['自动：源告警已标为误报', 'Automatic: the alert from which it is derived is false'],
+      cause_stands: ['自动：源告警不再是误报', 'Automatic: the alert from which it is derived is not marked as false'],
+      other_alerts: ['自动：出现了例外之外的告警', 'Automatic: there is an alert outside the exception'],
+    },
     which_rule: ['要调整的规则', 'Rule to change'],
     change: {
       title: ['调整规则', 'Change the rule'],
@@ -61,6 +96,15 @@ export default {
     // What the chosen options will do, and would have done.
     effect: {
       mark: ['现在将把 {n} 组标为误报。', 'Groups to be marked as false positives now: {n}.'],
+      derived: ['{n} 组派生告警将随之标为误报。', 'Derived groups to be marked with them: {n}.'],
+      mixed: [
+        '{n} 组另有例外之外的告警，状态不变。',
+        'Groups that keep their state because they have other alerts too: {n}.',
+      ],
+      unknown: [
+        '另有 {n} 条告警缺少相应字段，未计入。',
+        'Alerts not counted because their details are not known: {n}.',
+      ],
       more: ['另有 {n} 组超出单次上限，请再操作一次。', '{n} more exceed the limit. Repeat this afterwards.'],
       hide: [
         '按此设置，近 {days} 天会少 {alerts} 条告警（{groups} 组）。',
@@ -84,6 +128,8 @@ export default {
     // Keyed by the steps that the dialog carries out.
     done: {
       suppress: ['已抑制后续告警', 'Suppressed future alerts'],
+      derived: ['{n} 组派生告警已随之标为误报', 'Derived groups marked with them: {n}'],
+      mixed: ['{n} 组另有其他告警，状态不变', 'Groups left as they were because of other alerts: {n}'],
       level: ['已降低规则等级', 'Lowered the rule'],
       disable: ['已停用规则', 'Disabled the rule'],
     },
@@ -140,6 +186,13 @@ export default {
       lowered: ['已降为{level}', 'Lowered to {level}'],
       suppressed: ['已抑制至 {until}', 'Suppressed until {until}'],
     },
+  },
+  community_rule: {
+    origin: [
+      '该规则来自 SigmaHQ 社区，不单独作为判定失陷的依据。',
+      'This rule comes from the SigmaHQ community, and does not prove a compromise by itself.',
+    ],
+    also_matched: ['同时命中社区规则：{title}', 'Also matched the community rule: {title}'],
   },
   alert_line: {
     original: ['查看原始日志', 'Show the original log entry'],
