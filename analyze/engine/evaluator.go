@@ -66,7 +66,28 @@ func (ev *Evaluator) refresh() {
 	}
 }
 
+// DuplicateFinder is an [EventEvaluator] whose alerts replace those of the community's rules for the same attack.
+type DuplicateFinder interface {
+	ReportsSameAttack(*alert.Alert, *event.Event) bool
+}
+
+// IsDuplicate reports whether a community's rule has raised a for an attack in e that one of the evaluators reports.
+func IsDuplicate(a *alert.Alert, e *event.Event, evaluators ...EventEvaluator) bool {
+	if a.Metadata[alert.LabelCommunity] == nil {
+		return false
+	}
+	for _, evaluator := range evaluators {
+		if finder, ok := evaluator.(DuplicateFinder); ok && finder.ReportsSameAttack(a, e) {
+			return true
+		}
+	}
+	return false
+}
+
 func (ev *Evaluator) raise(a *alert.Alert) {
+	if IsDuplicate(a, ev.event, ev.evaluators...) {
+		return
+	}
 	ev.engine.countHit(a)
 	if ev.Cover != nil {
 		ev.Cover(a, ev.event)

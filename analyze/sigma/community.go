@@ -12,12 +12,12 @@ import (
 const maxAlsoMatched = 8
 
 // communityFile matches the name of SigmaHQ's update source, and the way in which SigmaHQ names its folders and files.
-var communityFile = lazyregexp.New(`(?i)sigmahq|(^|[/\\ ])(rules-(emerging-threats|threat-hunting)[/\\]|` +
-	`(rules[/\\])?(windows|linux|macos|network|web|category|application|cloud|identity)[/\\].+[/\\]\w+_[\w-]+\.yml$)`)
+var communityFile = lazyregexp.New(`(?i)sigmahq|rules-emerging-threats/|(^|[/ ])(windows|linux|network|web|category)/(.+/)?` +
+	`(proc|posh|win|lnx|file|registry|image|driver|pipe|create|sysmon|raw|net|dns|zeek|cisco|web|proxy|av|db)_[\w-]+\.yml$`)
 
-// IsCommunity reports whether the rule comes from SigmaHQ's collection.
+// IsCommunity reports whether the rule comes from SigmaHQ's collection. One with a Chinese title is the site's own.
 func (r *Rule) IsCommunity() bool {
-	return r.ID != "" && !r.isBuiltin() && communityFile.MatchString(r.File)
+	return r.ID != "" && r.TitleZH == "" && !r.isBuiltin() && communityFile.MatchString(r.File)
 }
 
 func (r *Rule) isBuiltin() bool { return strings.HasPrefix(r.File, "built-in/") }

@@ -8,12 +8,16 @@ import (
 	"fengsui/analyze/exception"
 	"fengsui/analyze/webattack/syntax"
 	"fengsui/capture/event"
+	"fengsui/internal/lazyregexp"
 )
 
 // parameterPrefixes keep a header or a cookie from passing for the parameter of the same name.
 var parameterPrefixes = map[part]string{
 	partQuery: "", partBody: "", partReferrerQuery: "referer:", partHeader: "header:", partCookie: "cookie:",
 }
+
+// pairAfterSemicolon matches a further parameter for the servers that split a query at semicolons too.
+var pairAfterSemicolon = lazyregexp.New(`;[\w.\[\]-]+=`)
 
 const maxKeyDepth = 8
 
@@ -87,12 +91,16 @@ func (s *scanner) nameParameter() string {
 
 // recordParameter notes where a class of attack has a hit. A finding describes only one hit, but an exception must
 // cover them all.
-func (s *scanner) recordParameter(class syntax.Class) {
+func (s *scanner) recordParameter(class syntax.Class, value string) {
 	names := s.attackedParameters[class]
 	if len(names) > exception.MaxParameters {
 		return
 	}
-	if name := s.nameParameter(); !slices.Contains(names, name) {
+	name := s.nameParameter()
+	if strings.Contains(value, ";") && pairAfterSemicolon.MatchString(value) {
+		name = ""
+	}
+	if !slices.Contains(names, name) {
 		s.attackedParameters[class] = append(names, strings.Clone(name))
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/engine"
 	"fengsui/analyze/exception"
 	"fengsui/capture/event"
 )
@@ -17,6 +18,7 @@ func TestAlertNamesEveryAttackedParameter(t *testing.T) {
 		{query: "sql=@&page=2", want: "sql"},
 		{query: "sql=@&sql=@", want: "sql"},
 		{query: "sql=@&id=@", want: "id,sql"},
+		{query: "sql=@;id=@", want: ""},
 		{query: "sql=@&@", want: ""},
 		{query: `sql=@&id={"sql":"@"}`, want: "id.sql,sql"},
 		{query: "sql=@", agent: "x' or 1=1--", want: "header:user-agent,sql"},
@@ -40,6 +42,23 @@ func TestAlertNamesEveryAttackedParameter(t *testing.T) {
 		New(nil).NewJudge(func(a *alert.Alert) { got = exception.ReadLabels(a.Metadata) }).Event(&e)
 		if want := (exception.Details{URL: "/bi/query", Parameter: c.want}); got != want {
 			t.Errorf("%+v: got %+v, want %+v", c, got, want)
+		}
+	}
+}
+
+func TestCommunityAlertOfTheSameClassIsDuplicate(t *testing.T) {
+	var e event.Event
+	e.Reset("nginx", time.Unix(1, 0))
+	e.Str(event.URLOriginal, "/a?id=1+union+select+a,b+from+t--")
+	switchedOff := New(func(string) bool { return true }).NewJudge(nil)
+	for title, want := range map[string]bool{"Words of SQL Injection": true, "Path Traversal": false, "CVE-2025-1 SQL Injection": false} {
+		a := &alert.Alert{Msg: title}
+		a.SetLabel(alert.LabelCommunity, "sigmahq")
+		if got := engine.IsDuplicate(a, &e, New(nil).NewJudge(nil)); got != want {
+			t.Errorf("IsDuplicate(%s) = %v, want %v", title, got, want)
+		}
+		if engine.IsDuplicate(a, &e, switchedOff) {
+			t.Errorf("IsDuplicate(%s) = true with the detector off, want false", title)
 		}
 	}
 }

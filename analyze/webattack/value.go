@@ -136,7 +136,7 @@ func (s *scanner) recordHit(h syntax.Hit, text string) {
 		return
 	}
 	s.hits++
-	s.recordParameter(h.Class)
+	s.recordParameter(h.Class, text)
 	earlierIndex := slices.IndexFunc(s.findings, func(f finding) bool { return f.Class == h.Class })
 	hasEarlierFinding := earlierIndex >= 0
 	// A doubtful hit does not replace an earlier finding, unless that finding is of the least convincing kind: a value

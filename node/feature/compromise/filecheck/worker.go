@@ -152,7 +152,9 @@ func (w *worker) evaluateEvent(e *event.Event) {
 	}
 	w.matches = sigma.DropDuplicates(w.matches)
 	for i := range w.matches {
-		w.raise(alertOf(&w.matches[i]), e)
+		if a := alertOf(&w.matches[i]); !engine.IsDuplicate(a, e, w.web) {
+			w.raise(a, e)
+		}
 	}
 	w.web.Event(e)
 	if w.indicators != nil {
