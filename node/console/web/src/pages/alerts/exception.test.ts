@@ -1,5 +1,7 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { parseConditions } from './exception'
+
+vi.mock('../../words', () => ({}))
 
 test.each([
   ['detector=signature rule=1', {}],
