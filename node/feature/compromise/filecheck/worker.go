@@ -150,8 +150,11 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		w.forProcesses.add(e)
 		return
 	}
+	w.matches = sigma.DropDuplicates(w.matches)
 	for i := range w.matches {
-		w.raise(alertOf(&w.matches[i]), e)
+		if a := alertOf(&w.matches[i]); !engine.IsDuplicate(a, e, w.web) {
+			w.raise(a, e)
+		}
 	}
 	w.web.Event(e)
 	if w.indicators != nil {
