@@ -35,6 +35,7 @@ var rooms = []room{
 	{"internal/limitedsitestest", nil, "a simulated tree and one of processes run its commands"},
 	{"internal/evtxtest", nil, "tests of every level write Windows event logs with it"},
 	{"internal/tampertest", nil, "tests of every level edit signed data with it"},
+	{"internal/spellingtest", nil, "tests of every level try its spellings of times, durations, sizes and networks"},
 	{"internal/chinatime", nil, "every level reads and writes times in China's zone"},
 	{"internal/bilingual", nil, "every level has texts in Chinese and English"},
 	{"internal/lazyregexp", nil, "every level has regular expressions"},
