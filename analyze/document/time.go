@@ -99,7 +99,8 @@ func lookUpZone(name string, fallback *time.Location) *time.Location {
 		return time.FixedZone(name, hours*3600)
 	}
 	if m := numericZoneName.FindStringSubmatch(name); m != nil {
-		return time.FixedZone(name, atoiOrZero(m[1])*3600)
+		hours, _ := strconv.Atoi(m[1]) // the pattern has checked it
+		return time.FixedZone(name, hours*3600)
 	}
 	return fallback
 }

@@ -47,9 +47,9 @@ var (
 	dayMonthPattern     = lazyregexp.New(`^(\d{1,2})[- ]([A-Za-z]{3,9})\.?[- ,]+(\d{4}|\d\d)( .*)?$`)
 	monthDayPattern     = lazyregexp.New(`^([A-Za-z]{3,9})\.? (\d{1,2})(?:st|nd|rd|th)?,? (\d{4})([ ,].*)?$`)
 	serialPattern       = lazyregexp.New(`^\d{5}(\.\d+)?$`)
-	compactClockPattern = lazyregexp.New(`^(\d\d)(\d\d)(\d\d)\b`)
+	compactClockPattern = lazyregexp.New(`^(\d\d)(\d\d)(\d\d)(Z|\b)`)
 	clockPattern        = lazyregexp.New(`(?i)^(上午|凌晨|中午|下午|晚上)? ?(\d{1,2})(?::(\d\d)(?::(\d\d)(\.\d+)?)?|` +
-		`[时点](?:(\d{1,2})分?(?:(\d{1,2})秒)?)?) ?([ap]m)? ?` +
+		` ?[时点](?: ?(\d{1,2})(?: ?分)?(?: ?(\d{1,2}) ?秒)?)?) ?([ap]m)? ?` +
 		`(z|utc|gmt|cst)?(?:([+-])(\d{1,2}):?(\d\d)?)?$`)
 )
 
@@ -91,7 +91,7 @@ func ParseDate(s string, zone *time.Location) (Date, error) {
 		return Date{Time: time.Date(year, midnight.Month(), day, 0, 0, 0, 0, zone)}, nil
 	}
 	// A time without separators, such as 093000, is first rewritten as 09:30:00.
-	sinceMidnight, zone, ok := parseClock(compactClockPattern.ReplaceAllString(rest, "$1:$2:$3"), zone)
+	sinceMidnight, zone, ok := parseClock(compactClockPattern.ReplaceAllString(rest, "$1:$2:$3$4"), zone)
 	if !ok {
 		return Date{}, errNotDate
 	}
@@ -124,10 +124,13 @@ func splitDate(s string) (year, month, day int, rest string, ambiguous bool) {
 	return 0, 0, 0, "", false
 }
 
+// spokenHours rewrites "half past", "sharp", "o'clock" and "early morning" to the words of clockPattern.
+var spokenHours = strings.NewReplacer("点半", "点30", "点整", "点", "点钟", "点", "早上", "上午")
+
 // parseClock returns the time since midnight, and the zone that the text names or else the given one. 24:00 is the end
 // of the day.
 func parseClock(s string, zone *time.Location) (time.Duration, *time.Location, bool) {
-	m := clockPattern.FindStringSubmatch(s)
+	m := clockPattern.FindStringSubmatch(spokenHours.Replace(s))
 	if m == nil {
 		return 0, nil, false
 	}

@@ -18,7 +18,7 @@ const decimal = `(?:[1-9]\d{0,2}(?:,\d{3})+|\d+)(?:\.\d+)?`
 
 // The groups of durationPart are the number, 半 for an added half, and the unit.
 var durationPart = lazyregexp.New(`^(` + decimal + `|[二三四五六七八九]?十[一二三四五六七八九]?|[一二两三四五六七八九])? ?个?(半)?个?` +
-	`([a-zA-Zµμ]+|毫秒|秒钟?|分钟?|小时|钟头|天|周|星期|年)(?:,? |零)?`)
+	`([a-zA-Zµμ]+|毫秒|秒钟?|分钟?|小?时|钟头|天|日|周|星期|年)(?:,? |零)?`)
 
 // ParseDuration reads a duration such as 90s, 1h30m, 7d, 1.5 days or 2小时30分钟. A year is 365 days. Months are refused,
 // because their lengths differ, and so is a number other than 0 without a unit. The duration may be negative.
@@ -42,6 +42,7 @@ func parseFoldedDuration(text string) (time.Duration, bool) {
 	if rest == "" {
 		return 0, false
 	}
+	rest = strings.Replace(rest, "天半", "天12小时", 1)
 	var total int64
 	for rest != "" {
 		m := durationPart.FindStringSubmatch(rest)
@@ -81,9 +82,9 @@ func lookUpDurationUnit(name string) time.Duration {
 		return time.Second
 	case "m", "min", "mins", "minute", "minutes", "分", "分钟":
 		return time.Minute
-	case "h", "hr", "hrs", "hour", "hours", "小时", "钟头":
+	case "h", "hr", "hrs", "hour", "hours", "小时", "时", "钟头":
 		return time.Hour
-	case "d", "day", "days", "天":
+	case "d", "day", "days", "天", "日":
 		return Day
 	case "w", "week", "weeks", "周", "星期":
 		return 7 * Day

@@ -25,8 +25,8 @@ type Network struct {
 }
 
 // ParseNetwork reads 10.1.2.3, 10.1.2.0/24, 10.1.2.0/255.255.255.0, 10.1.2.*, 10.1.2.1-10.1.2.99 or 10.1.2.1-99, and
-// addresses, networks and ranges of IPv6. It reads ::ffff:10.1.2.3 as IPv4. It refuses an IPv6 zone, and leading zeros,
-// which some programs read as octal.
+// addresses, networks and ranges of IPv6. It reads ::ffff:10.1.2.3 as IPv4. It ignores the zone of an IPv6 address. It
+// refuses leading zeros, which some programs read as octal.
 func ParseNetwork(text string) (Network, error) {
 	n := parseFoldedNetwork(text)
 	if !n.IsValid() && len(text) <= maxValueBytes {
@@ -63,38 +63,13 @@ func SplitNetworks(text string) []string {
 	return strings.FieldsFunc(foldNetworks(text), func(r rune) bool { return strings.ContainsRune(" ,;、､[]【】", r) })
 }
 
-// ParsePrefixes reads lists of networks, and returns masked CIDR networks.
-func ParsePrefixes(lists ...string) ([]netip.Prefix, error) {
-	return expandLists(lists, Network.Prefixes)
-}
-
-// NormalizeNetworks reads lists of networks, and returns them in the form of [Network.CIDRs].
-func NormalizeNetworks(lists ...string) ([]string, error) {
-	return expandLists(lists, Network.CIDRs)
-}
-
-func expandLists[T any](lists []string, expand func(Network) []T) ([]T, error) {
-	var all []T
-	for _, word := range SplitNetworks(strings.Join(lists, ",")) {
-		n, err := ParseNetwork(word)
-		if err != nil {
-			return nil, err
-		}
-		all = append(all, expand(n)...)
-		if len(all) > MaxNetworks {
-			return nil, fmt.Errorf("there are more than %d networks; join some", MaxNetworks)
-		}
-	}
-	return all, nil
-}
-
 func foldNetworks(text string) string {
 	text = rangeSignPattern.ReplaceAllString(fold(text), "-")
 	return slashPattern.ReplaceAllString(text, "/")
 }
 
 func parseFoldedNetwork(text string) Network {
-	if len(text) > maxValueBytes || strings.Contains(text, "%") {
+	if len(text) > maxValueBytes || hasTextAfterZone(text) {
 		return Network{}
 	}
 	if from, to, isRange := strings.Cut(text, "-"); isRange {
@@ -112,6 +87,12 @@ func parseFoldedNetwork(text string) Network {
 		prefix = netip.PrefixFrom(prefix.Addr().Unmap(), prefix.Bits()-mappedBits)
 	}
 	return Network{first: prefix.Masked().Addr(), last: netrange.Last(prefix), prefix: prefix}
+}
+
+// hasTextAfterZone reports whether more follows an IPv6 zone. Package netip would take all of it for the zone's name.
+func hasTextAfterZone(text string) bool {
+	_, zone, _ := strings.Cut(text, "%")
+	return strings.ContainsAny(zone, "/:,; ")
 }
 
 // parseMaskOrWildcard reads an IPv4 network with a dotted mask, or with a star for each of its last bytes.
@@ -141,8 +122,16 @@ func parseRange(from, to string) Network {
 	}
 	first, firstErr := netip.ParseAddr(from)
 	last, lastErr := netip.ParseAddr(to)
-	n := Network{first: first.Unmap(), last: last.Unmap()}
-	if firstErr != nil || lastErr != nil || n.first.BitLen() != n.last.BitLen() || n.last.Less(n.first) {
+	if firstErr != nil || lastErr != nil {
+		return Network{}
+	}
+	return NewRange(first, last)
+}
+
+// NewRange returns the addresses from first to last. It is invalid if they are of two families, or in the wrong order.
+func NewRange(first, last netip.Addr) Network {
+	n := Network{first: first.Unmap().WithZone(""), last: last.Unmap().WithZone("")}
+	if !n.IsValid() || n.first.BitLen() != n.last.BitLen() || n.last.Less(n.first) {
 		return Network{}
 	}
 	if widest := findWidestPrefix(n.first, n.last); netrange.Last(widest) == n.last {
@@ -162,6 +151,9 @@ func findWidestPrefix(first, last netip.Addr) netip.Prefix {
 
 // IsValid reports whether n is not the zero value.
 func (n Network) IsValid() bool { return n.first.IsValid() }
+
+// Prefix returns n with its host bits. It is invalid for a range that is no CIDR network.
+func (n Network) Prefix() netip.Prefix { return n.prefix }
 
 // First returns the lowest address.
 func (n Network) First() netip.Addr { return n.first }

@@ -36,21 +36,6 @@ func parseFoldedSize(text string) (int64, bool) {
 	return multiply(number, 1<<(10*power))
 }
 
-// ParseSizeIn reads a size for a setting that counts whole units of so many bytes. A bare number is that count.
-func ParseSizeIn(text string, unit int64) (int64, error) {
-	if count, ok := parseCount(text); ok {
-		return count, nil
-	}
-	size, err := ParseSize(text)
-	if err != nil {
-		return 0, err
-	}
-	if size%unit != 0 {
-		return 0, fmt.Errorf("%.40q is not a multiple of %s", text, FormatSize(unit))
-	}
-	return size / unit, nil
-}
-
 // FormatSize returns a size exactly, in the largest unit that divides it. Every release reads this form.
 func FormatSize(bytes int64) string {
 	unit := "B"

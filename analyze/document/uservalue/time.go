@@ -30,6 +30,12 @@ var (
 	beijingPattern   = lazyregexp.New(`(?i)\(?(?:北京时间|Beijing time)\)?`)
 	// repeatedZonePattern matches the end of [time.Time.String], which names the zone after its offset.
 	repeatedZonePattern = lazyregexp.New(`( [+-]\d{4}) (?:[A-Z]{3,5}|[+-][\d:]+)$`)
+	// dayOrHourPattern matches 2日 and 18时30分, which name a day and an hour rather than a length of time.
+	dayOrHourPattern = lazyregexp.New(`日|^[^天小]+时`)
+	// dateCommandPattern matches the output of the command date, which has the year last.
+	dateCommandPattern = lazyregexp.New(`^\w{3} (\w{3} \d{1,2}) (\d\d:.+) (\d{4})$`)
+	// hourSpanPattern matches 08:00-09:00, whose end would otherwise be read as an offset from UTC.
+	hourSpanPattern = lazyregexp.New(`(?:^|[^:\dT])\d{1,2}:\d\d ?-\d{1,2}:\d\d$`)
 	// fileStampPattern matches the time in the name of an exported file.
 	fileStampPattern = lazyregexp.New(`^(\d{8})-(\d{6})$`)
 )
@@ -79,6 +85,10 @@ func parseOffset(text string, direction Direction) (time.Duration, bool) {
 		length, direction = rest, Future
 	} else if rest, ok := cutAnySuffix(text, "以后", "之后", "后"); ok {
 		length, direction = rest, Future
+	} else if rest, ok := cutAnySuffix(text, "以内", "之内", "内"); ok {
+		length = rest
+	} else if dayOrHourPattern.MatchString(text) {
+		return 0, false
 	}
 	d, ok := parseFoldedDuration(length)
 	return d * time.Duration(direction), ok && d >= 0
@@ -96,12 +106,18 @@ func parseCalendarTime(text string, now time.Time, direction Direction) (Date, e
 		return Date{Time: time.UnixMilli(milliseconds).In(now.Location()), HasClock: true}, err
 	case serialPattern.MatchString(text): // outside a spreadsheet, 43200 is more likely a number of seconds
 		return Date{}, strconv.ErrSyntax
+	case hourSpanPattern.MatchString(text):
+		return Date{}, strconv.ErrSyntax
 	case yearlessPattern.MatchString(text):
 		return parseYearlessDate(text, now, direction)
-	case clockPattern.MatchString(chineseNumeralsPattern.ReplaceAllStringFunc(text, toArabicNumerals)):
+	case clockPattern.MatchString(chineseNumeralsPattern.ReplaceAllStringFunc(spokenHours.Replace(text), toArabicNumerals)):
 		text = now.Format(time.DateOnly) + " " + text
 	}
 	text = yearMonthPattern.ReplaceAllString(text, "$1-$2$3-1")
+	if strings.HasSuffix(text, "年") {
+		text += "1月1日"
+	}
+	text = dateCommandPattern.ReplaceAllString(text, "$1 $3 $2")
 	text = fileStampPattern.ReplaceAllString(text, "$1$2")
 	text = repeatedZonePattern.ReplaceAllString(text, "$1")
 	return ParseDate(replaceDayName(text, now), now.Location())

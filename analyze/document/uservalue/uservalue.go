@@ -15,7 +15,8 @@ import (
 // maxValueBytes limits the text of one value. The longest is a range of IPv6 addresses in full-width characters.
 const maxValueBytes = 300
 
-// fold converts full-width characters and Chinese full stops to ASCII, and each run of white space to one space.
+// fold converts full-width characters and Chinese full stops to ASCII, and each run of white space to one space. It
+// removes Chinese quotation marks, which a shell leaves in place.
 func fold(text string) string {
 	text = strings.Map(func(r rune) rune {
 		switch r {
@@ -26,7 +27,7 @@ func fold(text string) string {
 		}
 		return r
 	}, usertext.Fold(text))
-	return strings.Join(strings.Fields(text), " ")
+	return strings.Join(strings.Fields(strings.Trim(text, "“”‘’")), " ")
 }
 
 // cutAnyPrefix removes the first of prefixes with which text begins, and the space after it.

@@ -49,6 +49,9 @@ func TestPartialTimesAreCompletedFromNow(t *testing.T) {
 		{"3月1日", Future, "2027-03-01 00:00:00"},
 		{"2026-11", Past, "2026-11-01 00:00:00"},
 		{"2026年11月", Past, "2026-11-01 00:00:00"},
+		{"3时15分", Past, "2027-01-02 03:15:00"},
+		{"24小时内", Past, "2027-01-01 04:00:00"},
+		{"2026年", Past, "2026-01-01 00:00:00"},
 		{"+1h", Past, "2027-01-02 03:00:00"},
 		{"010d", Past, "2026-12-23 04:00:00"},
 		{"0", Past, "2027-01-02 04:00:00"},
@@ -84,11 +87,15 @@ func TestSpellings(t *testing.T) {
 	}, spellingtest.Networks, spellingtest.BadNetworks)
 }
 
+func TestEveryKindReadsEverySpelling(t *testing.T) {
+	for _, kind := range Kinds() {
+		spellingtest.CheckKind(t, "Normalize", string(kind), func(text string) (string, error) { return kind.Normalize(text, time.Now()) })
+	}
+}
+
 func TestABareNumberCountsTheSettingsUnit(t *testing.T) {
 	parseDays := func(text string) (int64, error) { return ParseDurationIn(text, Day) }
 	checkParser(t, parseDays, []spellingtest.Row[int64]{{Want: 14, Spellings: []string{"14", "１４", "2w", "336h"}}}, []string{"36h"})
-	parseMiB := func(text string) (int64, error) { return ParseSizeIn(text, 1<<20) }
-	checkParser(t, parseMiB, []spellingtest.Row[int64]{{Want: 1024, Spellings: []string{"1024", "1G"}}}, []string{"100KiB"})
 }
 
 func TestRangesAreNeverWidened(t *testing.T) {
@@ -97,8 +104,8 @@ func TestRangesAreNeverWidened(t *testing.T) {
 			t.Errorf("ParsePrefix(%q) = %v, %v, want an error that lists %v", text, got, err, want)
 		}
 		want = slices.Concat(want, []string{"10.9.9.9/8", "::1"})
-		if got, err := NormalizeNetworks(text+"，10.9.9.9/8、", "::1"); err != nil || !slices.Equal(got, want) {
-			t.Errorf("NormalizeNetworks(%q and two more) = %v, %v, want %v", text, got, err, want)
+		if got, err := Networks.NormalizeList([]string{text + "，10.9.9.9/8、", "::1"}, testNow); err != nil || !slices.Equal(got, want) {
+			t.Errorf("NormalizeList(%q and two more) = %v, %v, want %v", text, got, err, want)
 		}
 	})
 }
@@ -121,6 +128,11 @@ func FuzzValues(f *testing.F) {
 		if want, err := ParseSize(text); err == nil {
 			if got, err := ParseSize(FormatSize(want)); err != nil || got != want {
 				t.Errorf("size %q after printing = %v, %v, want %v", text, got, err, want)
+			}
+		}
+		for _, kind := range Kinds() {
+			if list, err := kind.NormalizeList([]string{text}, testNow); err == nil && len(list) == 0 {
+				t.Errorf("%s %q gives an empty list, want an item or an error", kind, text)
 			}
 		}
 		if n, err := ParseNetwork(text); err == nil {

@@ -44,7 +44,7 @@ type Claim struct {
 	// Seen is the time at which the source last asserted the claim.
 	Seen time.Time `json:"seen,omitzero" doc:"when the source last stood for it"`
 	// Until is the expiry time. If it is zero, the default lifetime of the kind applies; see Expires.
-	Until time.Time `json:"until,omitzero" doc:"none: as long as values of its kind live"`
+	Until time.Time `json:"until,omitzero" format:"expiry" doc:"none: as long as values of its kind live"`
 }
 
 // KindPattern is the kind whose value is a STIX pattern.
