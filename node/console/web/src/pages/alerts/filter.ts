@@ -2,6 +2,7 @@ import { computed, reactive } from 'vue'
 import type { Group } from './group'
 import { useListParam, useEnumParam, useParam } from '../../url-state'
 import { serverTime } from '../../clock'
+import { parseTimeMs } from '../../typed-time'
 
 /** The length of each relative time range, in hours. */
 export const timeRangeHours = { '1h': 1, '24h': 24, '7d': 7 * 24, '30d': 30 * 24, '180d': 180 * 24 }
@@ -61,7 +62,7 @@ export function useAlertFilter() {
   }
   function startTime() {
     if (filter.from) return filter.from
-    const endMs = Date.parse(filter.to) || serverTime()
+    const endMs = parseTimeMs(filter.to) || serverTime()
     return new Date(endMs - timeRangeHours[filter.span] * 3_600_000).toISOString()
   }
   const range = () => ({ scope: filter.scope || undefined, from: startTime(), to: filter.to || undefined })

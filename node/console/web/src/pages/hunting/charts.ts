@@ -1,6 +1,7 @@
 import type { RouteLocationRaw } from 'vue-router'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
+import { parseTimeMs } from '../../typed-time'
 import type { CallOptions } from '../../load'
 import { siteOnly } from '../../scope'
 import { tree } from '../../tree'
@@ -27,8 +28,8 @@ export interface Selection {
 }
 
 export function resolveWindow({ span, from, to, scope }: Selection): ChartWindow {
-  const until = Date.parse(to ?? '') || serverTime()
-  const since = Date.parse(from ?? '') || until - parseSpanMs(span)
+  const until = parseTimeMs(to ?? '') || serverTime()
+  const since = parseTimeMs(from ?? '') || until - parseSpanMs(span)
   return { since: new Date(since).toISOString(), until: new Date(until).toISOString(), scope: scope || 'subtree' }
 }
 

@@ -5,6 +5,7 @@ import { hasValue } from './values'
 import { useListParam, useEnumParam, useParam, useScope } from '../../url-state'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { serverTime } from '../../clock'
+import { parseTimeMs } from '../../typed-time'
 import { useAction, useLoad, type CallOptions } from '../../load'
 import { siteOnly } from '../../scope'
 import { siteOf } from '../../tree'
@@ -132,8 +133,8 @@ export function useSearch() {
   const histogram = shallowRef<Awaited<ReturnType<typeof loadHistogram>>>()
 
   async function runSearch(o: CallOptions) {
-    const until = Date.parse(to.value) || serverTime()
-    const since = Date.parse(from.value) || until - parseSpanMs(span.value)
+    const until = parseTimeMs(to.value) || serverTime()
+    const since = parseTimeMs(from.value) || until - parseSpanMs(span.value)
     const body = {
       expr: expr.value,
       store: store.value,
