@@ -3,13 +3,13 @@ package node
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"os"
 	"strings"
 	"time"
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/gmcrypto/tlcp"
+	"fengsui/internal/netrange"
 	"fengsui/node/console"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/infra/telemetry"
@@ -51,11 +51,8 @@ func (n *Node) openConsole() error {
 		}
 	}
 	for _, text := range c.Clients {
-		p, err := parseClientNetwork(text)
-		if err != nil {
-			return err
-		}
-		cfg.Clients = append(cfg.Clients, p)
+		// The configuration has checked the text, and an invalid network would admit nobody.
+		cfg.Clients = append(cfg.Clients, netrange.Parse(text).Masked())
 	}
 	server := &lifecycle.Reopener{New: func() (lifecycle.Server, error) {
 		opened, err := console.Open(cfg)
@@ -107,15 +104,4 @@ func (n *Node) checkConsole(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, strings.Join(texts, "; ")
 	}
 	return telemetry.OK, ""
-}
-
-func parseClientNetwork(text string) (netip.Prefix, error) {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return a.Prefix(a.BitLen())
-	}
-	p, err := netip.ParsePrefix(text)
-	if err != nil {
-		return p, fmt.Errorf("console.clients: %w", err)
-	}
-	return p.Masked(), nil
 }

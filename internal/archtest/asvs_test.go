@@ -89,6 +89,7 @@ func TestNothingTurnsTextIntoCode(t *testing.T) {
 		"internal/cmd/notice",
 		"internal/cmd/surface",
 		"internal/cmd/testrun",
+		"internal/spellingtest", // starts its own test again in another time zone, and is not part of the program
 		"internal/testenv",
 		"node/feature/agent/activity", // /bin/true with a random word
 		"node/feature/agent/agenttest",

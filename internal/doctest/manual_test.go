@@ -211,7 +211,7 @@ func commandProblem(list string, words []string, inline bool) string {
 		return "" // a placeholder, --version, a printed version or error, or the label of a format
 	}
 	if args[0] == "help" && len(args) > 1 &&
-		!slices.Contains([]string{"commands", "config", "remote", "output", "exit-codes", "--all"}, args[1]) {
+		!slices.Contains([]string{"commands", "config", "remote", "output", "values", "exit-codes", "--all"}, args[1]) {
 		return commandProblem(list, append([]string{"fengsui"}, args[1:]...), len(args) == 2) // a noun has a page
 	}
 	name := args[0]

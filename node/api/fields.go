@@ -1,6 +1,8 @@
 package api
 
 import (
+	"bytes"
+	"io"
 	"net/http"
 	"net/url"
 	"slices"
@@ -12,13 +14,56 @@ import (
 	"github.com/valyala/fastjson"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/node/api/typedfield"
 )
-
-// timeRanges are the names under which routes take the start and the end of a time range.
-var timeRanges = [][2]string{{"since", "until"}, {"from", "until"}, {"from", "to"}}
 
 // singleLineFields are the body fields that hold a name of one line.
 var singleLineFields = []string{"title", "name", "label", "unit", "reference"}
+
+// typedRequest is a request as it was sent. It identifies a repeated call, whose relative times are normalized anew.
+type typedRequest struct {
+	target string
+	body   []byte
+}
+
+type typedRequestKey struct{}
+
+func typedRequestOf(ctx huma.Context) typedRequest {
+	typed, _ := ctx.Context().Value(typedRequestKey{}).(typedRequest)
+	return typed
+}
+
+// normalizeFields is middleware that rewrites times, durations and networks to their standard spellings. Third-party
+// platforms keep to the formats of their protocol.
+func (ro *Router) normalizeFields(ctx huma.Context, next func(huma.Context)) {
+	r, w := humago.Unwrap(ctx)
+	body, _ := r.Body.(bufferedBody)
+	typed := typedRequest{target: r.URL.RequestURI(), body: body.content}
+	if !OperationOf(ctx).Platform {
+		if problem := ro.normalizeRequest(r, ctx.Operation()); problem != nil {
+			Refuse(w, problem)
+			return
+		}
+	}
+	next(huma.WithValue(ctx, typedRequestKey{}, typed))
+}
+
+func (ro *Router) normalizeRequest(r *http.Request, o *huma.Operation) *Problem {
+	now := time.Now()
+	if err := typedfield.NormalizeParams(r, o.Parameters, now); err != nil {
+		return Problemf(CodeBadRequest, "", "%v", err)
+	}
+	body, buffered := r.Body.(bufferedBody)
+	if buffered && o.RequestBody != nil && o.RequestBody.Content[jsonType] != nil {
+		schemas := ro.Huma.OpenAPI().Components.Schemas
+		content, err := typedfield.NormalizeBody(body.content, o.RequestBody.Content[jsonType].Schema, schemas, now)
+		if err != nil {
+			return Problemf(CodeBadRequest, "", "%v", err)
+		}
+		r.Body = bufferedBody{io.NopCloser(bytes.NewReader(content)), content}
+	}
+	return checkParamsAndHeaders(r, o) // the limits of times apply to the new spellings too
+}
 
 // checkFields is middleware for the rules that hold on every route and that a schema cannot express: a time range does
 // not end before it begins, and a name has no control characters. It runs after requireWellFormed, which has read the
@@ -52,7 +97,7 @@ func isTimeSchema(s *huma.Schema) bool { return s != nil && s.Format == "date-ti
 // checkTimeRanges refuses a reversed range. A time that is missing or zero leaves the range open; a malformed one is
 // refused by the schema.
 func checkTimeRanges(timeText func(name string) string) *Problem {
-	for _, names := range timeRanges {
+	for _, names := range typedfield.TimeRanges {
 		startText := timeText(names[0])
 		endText := timeText(names[1])
 		start, startErr := time.Parse(time.RFC3339, startText)

@@ -49,9 +49,8 @@ func (ro *Router) idempotent(ctx huma.Context, next func(huma.Context)) {
 	if session := CallerOf(ctx.Context()).Session; session != nil {
 		key = session.ID + " " + key
 	}
-	// A request body has already been read into memory. If there is none, the content is empty.
-	body, _ := r.Body.(bufferedBody)
-	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, r.URL.RequestURI()), body.content)
+	typed := typedRequestOf(ctx)
+	requestHash := gmcrypto.SM3(fmt.Appendln(nil, r.Method, typed.target), typed.body)
 	a, first := ro.idempotencyCache.begin(key, requestHash, time.Now())
 	switch {
 	case first:

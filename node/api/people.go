@@ -210,7 +210,7 @@ type Session struct {
 type TokenRequest struct {
 	Name   string       `json:"name" minLength:"1" maxLength:"64"`
 	Rights []user.Right `json:"rights" minItems:"1"`
-	Days   int          `json:"days" minimum:"1" maximum:"365"`
+	Days   int          `json:"days" format:"days" minimum:"1" maximum:"365"`
 
 	Request string `json:"request,omitempty" maxLength:"4096" doc:"PKCS#10 of an SM2 key, as PEM: the answer is then a certificate instead of a token"`
 }
@@ -270,7 +270,7 @@ type NewUser struct {
 	Phone    string      `json:"phone,omitempty" maxLength:"64"`
 	Roles    []user.Role `json:"roles,omitempty"`
 	Groups   []string    `json:"groups,omitempty" maxItems:"32"`
-	Until    time.Time   `json:"until,omitzero"`
+	Until    time.Time   `json:"until,omitzero" format:"expiry"`
 	// SoleOfficer creates the account for a site that is run by one person. The account gets the roles of system
 	// administrator, security administrator, duty officer and analyst. The flag is accepted only on the node's local
 	// socket.
@@ -286,7 +286,7 @@ type UserChange struct {
 	Phone    *string     `json:"phone,omitempty" maxLength:"64"`
 	Roles    []user.Role `json:"roles,omitzero"`
 	Groups   []string    `json:"groups,omitzero" maxItems:"32"`
-	Until    *time.Time  `json:"until,omitempty"`
+	Until    *time.Time  `json:"until,omitempty" format:"expiry"`
 	// DisabledReason disables the account and gives the reason. An empty string enables it.
 	DisabledReason *string `json:"stopped,omitempty" maxLength:"200" doc:"why; empty: the account goes on"`
 }

@@ -76,6 +76,11 @@ func (ro *Router) requireApproval(ctx huma.Context, next func(huma.Context)) {
 		RequesterRepeats: o.RequesterRepeats || o.NodeLocal,
 		BodyVaries:       o.BodyVaries,
 	}
+	if call.RequesterRepeats { // the repeated call must match, although its relative times have moved
+		typed := typedRequestOf(ctx)
+		call.Target = typed.target
+		call.Body = typed.body
+	}
 	if o.NodeLocal {
 		call.Node = ro.Core.NodeName
 	}

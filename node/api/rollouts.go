@@ -15,8 +15,8 @@ type PolicyTerms struct {
 	// Binding limits what sites below may do. A site cannot stay on an older version of a "mandatory" policy. A
 	// "default" policy gives way to a policy of the same name whose issuer is closer to the site.
 	Binding string    `json:"binding,omitempty" enum:",mandatory,default" doc:"mandatory: no site may hold it; default: a nearer site's own of the same name replaces it"`
-	From    time.Time `json:"from,omitzero"`
-	Until   time.Time `json:"until,omitzero"`
+	From    time.Time `json:"from,omitzero" format:"future-time"`
+	Until   time.Time `json:"until,omitzero" format:"expiry"`
 	// Needs lists the policies, as KIND/NAME, that a node must apply before this one.
 	Needs []string `json:"needs,omitempty" maxItems:"16" doc:"KIND/NAME of documents that a node puts into force first"`
 }

@@ -16,6 +16,7 @@ import (
 
 	"fengsui/federation/cluster"
 	"fengsui/federation/ledger"
+	"fengsui/node/api/typedfield"
 	"fengsui/node/auth/approval"
 	"fengsui/node/auth/user"
 	"fengsui/node/config"
@@ -58,7 +59,7 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 	// checkFields validates time ranges and names. recheckRights ends a running call if its caller loses the session or
 	// a required right.
 	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
-		router.checkFields,
+		router.normalizeFields, router.checkFields,
 		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
 	for _, addRoutes := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
 		routes...) {
@@ -71,6 +72,7 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 	delete(schemas.Map(), "ErrorDetail")
 	for _, schema := range doc.Components.Schemas.Map() {
 		makeArraysNonNullable(schema)
+		typedfield.Declare(schema)
 	}
 	for _, path := range doc.Paths {
 		for _, o := range []*huma.Operation{path.Get, path.Post, path.Put, path.Patch, path.Delete} {
@@ -78,6 +80,9 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 				continue
 			}
 			describeHeaders(o)
+			for _, p := range o.Parameters {
+				typedfield.Declare(p.Schema)
+			}
 			for _, r := range o.Responses {
 				for _, m := range r.Content {
 					makeArraysNonNullable(m.Schema)

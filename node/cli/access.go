@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/auth/user/idp"
@@ -96,6 +97,9 @@ users (accounts) and raw (packets and unmasked data).
 		for _, rule := range new(user.Rules).Bounds() {
 			flagValues[rule.Name] = f.Int(rule.Name, 0, fmt.Sprintf("%d to %d", rule.Min, rule.Max))
 		}
+		f.SetKind(uservalue.Days, "days", "unused")
+		f.SetKind(uservalue.Hours, "hours")
+		f.SetKind(uservalue.Minutes, "locked", "idle")
 		return func(ctx context.Context, c *api.Client) error {
 			// The response that lists the roles also holds the current login rules.
 			roles, err := c.Roles(ctx)
@@ -189,6 +193,7 @@ func groupSetCommand() command.Command {
 		f.Var(&roles, "role", "what its members may do")
 		// The members of the group see the alerts of these networks as their own.
 		f.Var(&networks, "network", "whose alerts are their own")
+		f.SetKind(uservalue.Networks, "network")
 		// --external names a group in LDAP or at the OpenID provider. Its members become members of this group.
 		external := f.String("external",
 			"", "the group in LDAP (its DN) or at the OpenID provider whose members are members")

@@ -124,7 +124,7 @@ func (t commandTree) setSummaries(lang string) {
 func (t commandTree) helpTopics(args []string, word string) (candidates []string) {
 	cobraCmd, _, rest := t.find(args)
 	if len(args) == 0 {
-		candidates = []string{"--all", "commands", "exit-codes", "output", "remote"}
+		candidates = []string{"--all", "commands", "exit-codes", "output", "remote", "values"}
 	}
 	for _, sub := range cobraCmd.Commands() {
 		if !sub.Hidden && len(rest) == 0 {

@@ -21,13 +21,14 @@ import (
 func helpCommand() command.Command {
 	return command.Command{
 		Name:    "help",
-		Args:    "[WORD | COMMAND | commands | config | remote | output | exit-codes] [--all]",
+		Args:    "[WORD | COMMAND | commands | config | remote | output | values | exit-codes] [--all]",
 		Summary: "list the commands, explain one, or show the configuration file",
 		Help: `Without an argument it lists the everyday commands. "commands" lists all first words by task, and --all every command.
 With a first word it lists that word's commands; with a command it shows what that does, its flags, and an example.
 Any other word, English or Chinese, is looked up in the names and summaries of all commands.
 "config" prints the whole configuration file with comments and defaults, "remote" explains
-how to reach a node on another machine, "output" the formats and languages, and "exit-codes" the exit codes.
+how to reach a node on another machine, "output" the formats and languages,
+"values" how to write times, durations, sizes and networks, and "exit-codes" the exit codes.
 
     fengsui help node init
     fengsui help config > fengsui.yaml`,
@@ -38,6 +39,17 @@ how to reach a node on another machine, "output" the formats and languages, and 
 // topics holds the English text of the help pages that are not about a command.
 var topics = map[string]string{
 	"remote": remoteHelp,
+	"values": `Flags, the API, the console and the configuration read values alike, also in full-width characters.
+
+  time      2027-01-02 03:54:05, 2027/1/2, 2027年1月2日, 01-02 03:54, yesterday 08:00, now-1h, 3 days ago, RFC 3339, Unix time
+  duration  90s, 1h30m, 7d, 2w, 1.5 days, 2小时30分钟. A setting that counts days, hours, minutes or seconds also takes a number
+  size      4096, 256MiB, 1.5GB. M, MB and MiB all mean 1,048,576 bytes
+  network   10.1.2.3, 10.1.2.0/24, 10.1.2.0/255.255.255.0, 10.1.2.*, 10.1.2.1-10.1.2.99, 10.1.2.1-99, 2001:db8::/32
+
+A time without a zone is Beijing time. A date is the start of its day, but an expiry date includes its day.
+A duration in place of a time counts back in a filter, and forward in a schedule or an expiry.
+Rules and the protocol for third-party platforms keep their own formats.
+`,
 	"exit-codes": `0  done
 1  failed: the error message says what failed, where, and what to do
 2  wrong usage: an unknown command or flag, or an invalid configuration
@@ -138,7 +150,7 @@ func nounList(e command.Env) string {
 		}
 	}
 	b.WriteString(e.T("\n`fengsui help node` lists the commands of one kind, `fengsui help --all` all.\n" +
-		"More topics: fengsui help config, remote, output, exit-codes.\n"))
+		"More topics: fengsui help config, remote, output, values, exit-codes.\n"))
 	return b.String()
 }
 

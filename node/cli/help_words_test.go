@@ -68,7 +68,7 @@ func TestHelpUsesUsualWords(t *testing.T) {
 		return out.String()
 	}
 	for _, line := range []string{
-		"help", "help config", "help remote", "help exit-codes", "help output", "help --all", "detect --help",
+		"help", "help config", "help remote", "help exit-codes", "help output", "help values", "help --all", "detect --help",
 	} {
 		check(line, printed(strings.Fields(line)...))
 	}

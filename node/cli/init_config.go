@@ -22,6 +22,7 @@ const configHeader = "# Written by `fengsui node init`. `fengsui help config` sh
 
 // formatConfigValue returns a flag's value as YAML.
 func formatConfigValue(key, value string) string {
+	value = config.NormalizeValue(key, value)
 	if config.IsList(key) {
 		var items []string
 		for item := range strings.SplitSeq(value, ",") {

@@ -21,6 +21,7 @@ import (
 	"golang.org/x/term"
 	"golang.org/x/text/width"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/logs/transports"
 	"fengsui/deploy/luks"
 	"fengsui/deploy/systemd"
@@ -167,6 +168,7 @@ func (s *setup) parse(args []string) error {
 	f.BoolVar(&s.separateDuties, "separate-duties", false, "three accounts")
 	f.Var(&s.interfaces, "interface", "to capture")
 	f.StringVar(&s.homeNetworks, "home", "", "home networks")
+	f.SetKind(uservalue.Networks, "home")
 	f.StringVar(&s.volume.Device, "encrypt-disk", "", "an empty disk for the data directory")
 	f.StringVar(&s.volume.KeyFile, "encrypt-key", "", "the file that opens that disk")
 	f.BoolVar(&s.foreground, "foreground", false, "run the node in this process")

@@ -6,7 +6,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/internal/chinatime"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/beijing"
@@ -33,7 +33,7 @@ officer: system, security, duty and analyst in one account, which the compliance
 			fullName := f.String("full", "", "what people call them")
 			unit := f.String("unit", "", "where they work")
 			phone := f.String("phone", "", "where they can be reached")
-			until := f.String("until", "", "last day of the account")
+			until := f.Time("until", uservalue.Expiry, "last day of the account")
 			// --sole is for a site with a single staff member. The account gets the system, security, duty and analyst
 			// roles.
 			soleOfficer := f.Bool("sole", false, "the site's only officer")
@@ -51,17 +51,10 @@ officer: system, security, duty and analyst in one account, which the compliance
 				Roles:       parseListFlag[user.Role](roles),
 				Groups:      groups,
 				SoleOfficer: *soleOfficer,
+				Until:       *until,
 			}
 			if len(newUser.Roles)+len(newUser.Groups) == 0 && !newUser.SoleOfficer {
 				return command.Usagef("want --role or --group")
-			}
-			if *until != "" {
-				day, err := time.ParseInLocation(time.DateOnly, *until, chinatime.Zone())
-				if err != nil {
-					return command.Usagef("--until %s is not a date: write 2027-01-31", *until)
-				}
-				// The account expires at the end of the given day.
-				newUser.Until = day.AddDate(0, 0, 1)
 			}
 			c, err := f.Client()
 			if err != nil {

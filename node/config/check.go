@@ -15,6 +15,7 @@ import (
 
 	"fengsui/capture/filter"
 	"fengsui/capture/zone"
+	"fengsui/internal/netrange"
 )
 
 const (
@@ -153,10 +154,7 @@ func checkStoreURL(s string) string {
 
 // checkNetwork accepts an address or a network.
 func checkNetwork(s string) string {
-	if _, err := netip.ParsePrefix(s); err == nil {
-		return ""
-	}
-	if _, err := netip.ParseAddr(s); err == nil {
+	if netrange.Parse(s).IsValid() {
 		return ""
 	}
 	return "is neither an address nor a network; write 10.101.3.11 or 10.101.0.0/16"

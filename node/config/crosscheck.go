@@ -7,6 +7,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+
+	"fengsui/analyze/document/uservalue"
 )
 
 // checkRequired reports missing required settings, except those that already have a problem.
@@ -79,7 +81,7 @@ func crossCheck(c *Config, fileName string) []Problem {
 			"add governor.link in Mbit/s, such as `link: 100`")
 	}
 	if size := c.Limits.RaftLogBytes; size != 0 && size < raftLogBytesMin {
-		add("limits.raft_log", "is "+formatSize(size), "write "+formatSize(raftLogBytesMin)+" or more")
+		add("limits.raft_log", "is "+uservalue.FormatSize(size), "write "+uservalue.FormatSize(raftLogBytesMin)+" or more")
 	}
 	c.crossCheckConsole(add)
 	c.crossCheckLink(add)

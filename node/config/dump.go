@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 	"time"
+
+	"fengsui/analyze/document/uservalue"
 )
 
 // masked replaces a value that Dump hides.
@@ -86,7 +88,7 @@ func (c *Config) dumpSources(b *strings.Builder) {
 		if s.Interface != "" {
 			fmt.Fprintf(b, "    - name: %q\n      interface: %q\n", s.Name, s.Interface)
 			fmt.Fprintf(b, "      workers: %d\n      snaplen: %d\n      ring: %s\n      promiscuous: %t\n", s.Workers,
-				s.SnapLen, formatSize(s.RingBytes), s.Promiscuous)
+				s.SnapLen, uservalue.FormatSize(s.RingBytes), s.Promiscuous)
 		} else {
 			fmt.Fprintf(b, "    - name: %q\n      pcap: %q\n      speed: %g\n      repeat: %d\n", s.Name, s.Pcap,
 				s.Speed, s.Repeat)
@@ -112,7 +114,7 @@ func dumpValue(fieldPointer any) string {
 		return fmt.Sprint(*v)
 	case *int64:
 		// Settings of type int64 are sizes in bytes.
-		return formatSize(*v)
+		return uservalue.FormatSize(*v)
 	case *float64:
 		return fmt.Sprintf("%g", *v)
 	case *time.Duration:

@@ -8,6 +8,7 @@ import (
 
 	"github.com/goccy/go-yaml/ast"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/logs"
 	"fengsui/internal/netrange"
 	"fengsui/internal/timeutil"
@@ -111,6 +112,7 @@ func allowKey() key[Input] {
 		doc:   "addresses and networks that may send to an input that listens; left out: all",
 		field: func(i *Input) any { return &i.Allow },
 		check: checkNetwork,
+		kind:  uservalue.Networks,
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/logs"
 	"fengsui/node/infra/limits"
 )
@@ -17,6 +18,7 @@ type key[T any] struct {
 	doc        string
 	field      func(*T) any
 	check      func(text string) string // validates a string or each list item; returns "" or the problem and its fix
+	kind       uservalue.Kind           // of a value whose Go type does not tell it, such as networks or a number of days
 	isFilePath bool                     // the value names a file: relative names are relative to the configuration file
 }
 

@@ -1,5 +1,7 @@
 package config
 
+import "fengsui/analyze/document/uservalue"
+
 // consoleKeys returns the settings for enforcing block lists and for the web console. In the doc texts, the unit is the
 // organisation that runs the node. A check applies only to a value that is given, and to each item of a list.
 func consoleKeys() []key[Config] {
@@ -29,6 +31,7 @@ func consoleKeys() []key[Config] {
 			doc:   "addresses and networks that may connect",
 			field: func(c *Config) any { return &c.Console.Clients },
 			check: checkNetwork,
+			kind:  uservalue.Networks,
 		},
 		{
 			path:  "console.names",

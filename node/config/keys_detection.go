@@ -1,6 +1,9 @@
 package config
 
-import "fengsui/capture/zone"
+import (
+	"fengsui/analyze/document/uservalue"
+	"fengsui/capture/zone"
+)
 
 // detectionKeys returns the settings of traffic capture and detection. In each key, field returns a pointer to the
 // variable that receives the value. isFilePath marks a file name, which is resolved relative to the configuration file.
@@ -11,12 +14,14 @@ func detectionKeys() []key[Config] {
 			path:  "capture.home_net",
 			doc:   "HOME_NET of rules",
 			field: func(c *Config) any { return &c.HomeNet },
+			kind:  uservalue.RuleNetworks,
 			check: checkNotEmpty,
 		},
 		{
 			path:  "capture.external_net",
 			doc:   "EXTERNAL_NET of rules",
 			field: func(c *Config) any { return &c.ExternalNet },
+			kind:  uservalue.RuleNetworks,
 			check: checkNotEmpty,
 		},
 		{
@@ -251,6 +256,7 @@ func sourceKeys() []key[Capture] {
 			path:  "snaplen",
 			doc:   "bytes kept of a frame; 0 = default",
 			field: func(capture *Capture) any { return &capture.SnapLen },
+			kind:  uservalue.Bytes,
 		},
 		{
 			path:  "ring",
@@ -294,6 +300,7 @@ func zoneKeys() []key[zoneEntry] {
 			doc:   "networks, vlan:N and vni:N",
 			field: func(z *zoneEntry) any { return &z.members },
 			check: checkZoneMember,
+			kind:  uservalue.Hosts,
 		},
 	}
 }

@@ -3,6 +3,7 @@ package config
 import (
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/infra/privacy"
 )
 
@@ -38,6 +39,7 @@ func storageKeys() []key[Config] {
 			path:  "history.days",
 			doc:   "days that records are kept, at least 184",
 			field: func(c *Config) any { return &c.History.Days },
+			kind:  uservalue.Days,
 		},
 		{
 			// This limits the disk space for the ledger's history.
@@ -127,16 +129,19 @@ func eventStoreKeys() []key[Config] {
 			path:  "store.events",
 			doc:   "days that flows, transactions and files are kept, at least 184",
 			field: func(c *Config) any { return &c.Store.EventDays },
+			kind:  uservalue.Days,
 		},
 		{
 			path:  "store.logs",
 			doc:   "days that lines of logs are kept, at least 184",
 			field: func(c *Config) any { return &c.Store.LogDays },
+			kind:  uservalue.Days,
 		},
 		{
 			path:  "store.alerts",
 			doc:   "days that alerts are kept in the store, at least 184",
 			field: func(c *Config) any { return &c.Store.AlertDays },
+			kind:  uservalue.Days,
 		},
 		{
 			// This limits the disk space of this node's own event store. 0 allows the whole volume.

@@ -5,7 +5,9 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"unicode"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/infra/limits"
 )
 
@@ -38,7 +40,7 @@ func keys() []key[Config] { return slices.Concat(namedKeys(), limitKeys()) }
 
 func (v limitValue) format(n int64) string {
 	if v.limit.Bytes {
-		return formatSize(n)
+		return uservalue.FormatSize(n)
 	}
 	return strconv.FormatInt(n, 10)
 }
@@ -47,11 +49,11 @@ func (v limitValue) String() string { return v.format(*v.value) }
 
 // set parses and stores the limit. It returns a description of the problem, or "" if text is valid.
 func (v limitValue) set(text string) (problem string) {
-	n, ok := ParseSize(text)
+	n, err := uservalue.ParseSize(text)
 	switch {
-	case v.limit.Bytes && !ok:
+	case v.limit.Bytes && err != nil:
 		return "is not a size; write such as 256MiB or 1GiB"
-	case !v.limit.Bytes && (!ok || strings.HasSuffix(text, "B")):
+	case !v.limit.Bytes && (err != nil || strings.ContainsFunc(text, unicode.IsLetter)):
 		return "is not a whole number"
 	case n != 0 && (n < v.limit.Min || n > v.limit.Max):
 		return fmt.Sprintf("is outside %s to %s", v.format(v.limit.Min), v.format(v.limit.Max))

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"github.com/goccy/go-yaml/ast"
+
+	"fengsui/analyze/document/uservalue"
 )
 
 // kindOf describes a YAML node's type for an error message.
@@ -69,13 +71,13 @@ func setField[T any](r *reader, k key[T], path string, into *T, n ast.Node) {
 		}
 		*p = b.Value
 	case *[]string:
-		r.readList(n, path, k.check, p)
+		r.readList(n, path, k.kind, k.check, p)
 	case *map[string]string:
 		r.readVariables(n, path, k.check, p)
 	default:
 		text, ok := scalar(n)
-		// These two settings are strings, but also accept a YAML list.
-		acceptsList := k.path == "capture.home_net" || k.path == "capture.external_net"
+		// A list of the rule language is a string, but may also be given as a YAML list.
+		acceptsList := k.kind == uservalue.RuleNetworks
 		if list, isList := n.(*ast.SequenceNode); isList && acceptsList {
 			text, ok = ruleList(list) // YAML parses [a,b] as a list, but the rule language treats it as one value
 		}
@@ -120,6 +122,7 @@ func describeType(p any) string {
 // setText parses and validates text and stores it in the key's field. It returns "" or a description of the problem. If
 // the setting names a file (k.isFilePath), a relative name is resolved against dir.
 func setText[T any](k key[T], into *T, dir, text string) string {
+	text = normalizeText(k.kind, text)
 	allowed, bounded := rangeOf(k.path)
 	isOutOfRange := func(v float64) bool { return bounded && !(v >= allowed.min && v <= allowed.max) }
 	switch p := k.field(into).(type) {
@@ -153,12 +156,12 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		}
 		*p = n
 	case *int64:
-		n, ok := ParseSize(text)
-		if !ok {
+		n, err := uservalue.ParseSize(text)
+		if err != nil {
 			return "is not a size; write such as 256MiB or 1GiB"
 		}
 		if isOutOfRange(float64(n)) {
-			return fmt.Sprintf("is outside %s to %s", formatSize(int64(allowed.min)), formatSize(int64(allowed.max)))
+			return fmt.Sprintf("is outside %s to %s", uservalue.FormatSize(int64(allowed.min)), uservalue.FormatSize(int64(allowed.max)))
 		}
 		*p = n
 	case *float64:
@@ -171,7 +174,7 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 		}
 		*p = f
 	case *time.Duration:
-		d, err := time.ParseDuration(text)
+		d, err := uservalue.ParseDuration(text)
 		if err != nil {
 			return "is not a time; write such as 500ms, 30s or 2m"
 		}
@@ -195,7 +198,7 @@ func setText[T any](k key[T], into *T, dir, text string) string {
 	return ""
 }
 
-func (r *reader) readList(n ast.Node, path string, check func(string) string, p *[]string) {
+func (r *reader) readList(n ast.Node, path string, kind uservalue.Kind, check func(string) string, p *[]string) {
 	seq, ok := n.(*ast.SequenceNode)
 	if !ok {
 		r.addProblem(n, path, "is "+kindOf(n)+", want a list", "write [a, b] or one dash a line")
@@ -209,11 +212,12 @@ func (r *reader) readList(n ast.Node, path string, check func(string) string, p 
 			r.addProblem(item, itemPath, "is "+kindOf(item)+", want text", "")
 			continue
 		}
-		if problem := check(text); problem != "" {
+		items, problem := readItem(kind, check, text)
+		if problem != "" {
 			r.addProblem(item, itemPath, quote(text)+" "+problem, "")
 			continue
 		}
-		out = append(out, text)
+		out = append(out, items...)
 	}
 	*p = out
 }
@@ -277,37 +281,6 @@ func ruleList(seq *ast.SequenceNode) (string, bool) {
 		items = append(items, text)
 	}
 	return "[" + strings.Join(items, ",") + "]", len(items) > 0
-}
-
-var sizeUnits = []struct {
-	suffix string
-	bytes  int64
-}{{"TiB", 1 << 40}, {"GiB", 1 << 30}, {"MiB", 1 << 20}, {"KiB", 1 << 10}, {"B", 1}}
-
-// ParseSize parses a number of bytes with an optional unit, such as 128MiB.
-func ParseSize(s string) (int64, bool) {
-	unit := int64(1)
-	for _, u := range sizeUnits {
-		if digits, ok := strings.CutSuffix(s, u.suffix); ok {
-			s = strings.TrimSpace(digits)
-			unit = u.bytes
-			break
-		}
-	}
-	n, err := strconv.ParseInt(strings.ReplaceAll(s, "_", ""), 10, 64)
-	if err != nil || n < 0 || n > math.MaxInt64/unit {
-		return 0, false
-	}
-	return n * unit, true
-}
-
-func formatSize(n int64) string {
-	for _, u := range sizeUnits {
-		if n >= u.bytes && n%u.bytes == 0 {
-			return strconv.FormatInt(n/u.bytes, 10) + u.suffix
-		}
-	}
-	return "0B"
 }
 
 // quote quotes and truncates an untrusted value for an error message. It hides secrets.

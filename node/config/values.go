@@ -149,15 +149,17 @@ func setList[T any](k key[T], target *T, items []any) string {
 	if !ok {
 		return "is a list, want one value"
 	}
-	list := make([]string, len(items))
+	list := make([]string, 0, len(items))
 	for i, item := range items {
-		list[i], ok = item.(string)
+		text, ok := item.(string)
 		if !ok {
 			return fmt.Sprintf("item %d is not text", i+1)
 		}
-		if problem := k.check(list[i]); problem != "" {
-			return quote(list[i]) + " " + problem
+		expanded, problem := readItem(k.kind, k.check, text)
+		if problem != "" {
+			return quote(text) + " " + problem
 		}
+		list = append(list, expanded...)
 	}
 	*p = list
 	return ""

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+
+	"fengsui/internal/netrange"
 )
 
 // Group gives its members roles. A group cannot have the three administrative roles (system administrator, security
@@ -13,7 +15,7 @@ type Group struct {
 	Roles    []Role `json:"roles"`
 	External string `json:"external,omitempty"` // directory group whose members are members of this group
 	// alerts about these networks count as the members' own; see RightOwnAlerts
-	Networks []string `json:"networks,omitempty"`
+	Networks []string `json:"networks,omitempty" format:"networks"`
 }
 
 const (
@@ -41,10 +43,13 @@ func (svc *Service) SetGroup(ctx context.Context, g Group) error {
 		return invalidf("a group has at most %d networks, and a name of %d bytes in the directory", networksMax,
 			externalBytesMax)
 	}
-	for _, text := range g.Networks {
-		if _, err := netip.ParsePrefix(text); err != nil {
+	g.Networks = slices.Clone(g.Networks)
+	for i, text := range g.Networks {
+		network := netrange.Parse(text)
+		if !network.IsValid() {
 			return invalidf("%q is no network like 10.101.3.0/24", text)
 		}
+		g.Networks[i] = network.String() // earlier releases read no address without a prefix length
 	}
 	// Sort and deduplicate the roles. The result is never nil.
 	g.Roles = append([]Role{}, union(g.Roles)...)

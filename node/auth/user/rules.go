@@ -13,14 +13,14 @@ type Rules struct {
 	// Classes is the number of character classes that a password must use. The four classes are lower case, upper case,
 	// digits and others.
 	Classes         int             `json:"classes"`
-	PasswordHistory int             `json:"past"`     // earlier passwords that may not be reused
-	PasswordDays    int             `json:"days"`     // maximum age of a password
-	Failures        int             `json:"failures"` // consecutive failures that lock an account
-	LockoutMinutes  int             `json:"locked"`   // how long an account stays locked
-	IdleMinutes     int             `json:"idle"`     // idle time after which a session is locked
-	SessionHours    int             `json:"hours"`    // maximum lifetime of a session
-	DormantDays     int             `json:"unused"`   // days without a login after which an account is locked
-	RequireApproval []ApprovalClass `json:"second"`   // classes of action that need two-person approval
+	PasswordHistory int             `json:"past"`                    // earlier passwords that may not be reused
+	PasswordDays    int             `json:"days" format:"days"`      // maximum age of a password
+	Failures        int             `json:"failures"`                // consecutive failures that lock an account
+	LockoutMinutes  int             `json:"locked" format:"minutes"` // how long an account stays locked
+	IdleMinutes     int             `json:"idle" format:"minutes"`   // idle time after which a session is locked
+	SessionHours    int             `json:"hours" format:"hours"`    // maximum lifetime of a session
+	DormantDays     int             `json:"unused" format:"days"`    // days without a login after which an account is locked
+	RequireApproval []ApprovalClass `json:"second"`                  // classes of action that need two-person approval
 }
 
 const (

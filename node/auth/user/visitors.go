@@ -24,7 +24,7 @@ type Admission struct {
 	Site  string    `json:"site" maxLength:"16"`
 	Name  string    `json:"name,omitempty" maxLength:"64"`
 	Roles []Role    `json:"roles"`
-	Until time.Time `json:"until"`
+	Until time.Time `json:"until" format:"expiry"`
 }
 
 const (

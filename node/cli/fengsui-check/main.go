@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/pflag"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/infra/i18n"
 )
@@ -109,6 +110,10 @@ func (p *program) parseArgs(args []string) (isDone bool, err error) {
 	flags.StringArrayVar(&p.webRoots, "web-root", nil, "")
 	flags.StringVar(&p.host, "host", "", "")
 	flags.StringVar(&p.check.HomeNet, "home", "", "")
+	for name, kind := range map[string]uservalue.Kind{"host": uservalue.Host, "home": uservalue.RuleNetworks} {
+		declared := flags.Lookup(name)
+		declared.Value = &uservalue.Flag{Value: declared.Value, Kind: kind}
+	}
 	flags.IntVar(&p.check.Year, "year", 0, "")
 	flags.StringVar(&p.check.Zone, "zone", "", "")
 	flags.BoolVar(&p.isJSON, "json", false, "")

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/analyze/asset"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/zone"
 	"fengsui/federation/task"
 	"fengsui/node/soc/cases"
@@ -47,8 +48,8 @@ func (svc *Service) admissions(ctx context.Context) (admissions, error) {
 	records, err := svc.cfg.Registers.KeyedRecords(ctx, admissionRegister)
 	all := admissions{}
 	for _, r := range records {
-		if network, ok := cases.ParseNetwork(r.Fields[addressField]); ok {
-			all[network] = r.InForce()
+		if network, err := uservalue.ParsePrefix(r.Fields[addressField]); err == nil {
+			all[network.Masked()] = r.InForce()
 		}
 	}
 	return all, err

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/analyze/asset"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/feature/scanpermit"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
@@ -27,12 +28,12 @@ const (
 // it gets a new version, which starts a round at once.
 type Scan struct {
 	docstore.Head
-	Targets []string `json:"targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
+	Targets []string `json:"targets" format:"scan-targets" maxItems:"256" doc:"networks and addresses, 65536 addresses in all"`
 	// Ports defaults to "common".
 	Ports asset.Ports `json:"ports,omitempty" maxLength:"256" doc:"such as common,8000-8100; common without it"`
 	// IntervalHours is the number of hours between rounds; 0 scans once. In a key period, a time of heightened
 	// protection, the interval is a seventh of that.
-	IntervalHours int  `json:"every,omitempty" minimum:"0" maximum:"2160" doc:"hours from one round to the next, in a key period a seventh of them; none: once"`
+	IntervalHours int  `json:"every,omitempty" format:"hours" minimum:"0" maximum:"2160" doc:"0: once; a key period divides it by 7"`
 	Nmap          bool `json:"nmap,omitempty" doc:"through nmap, which has to be installed"`
 }
 
@@ -90,10 +91,11 @@ func newScans(svc *Service) *Scans {
 // addresses lists the targets' addresses in order, without the network and broadcast addresses of IPv4 networks.
 func (s *Scan) addresses() (list []netip.Addr, err error) {
 	for _, text := range s.Targets {
-		p, err := scanpermit.ParseNetwork(text)
+		p, err := uservalue.ParsePrefix(text)
 		if err != nil {
 			return nil, err
 		}
+		p = p.Masked()
 		hostBits := p.Addr().BitLen() - p.Bits()
 		if hostBits > addressBits || len(list)+(1<<hostBits) > addressesMax {
 			return nil, fmt.Errorf("a scan covers at most %d addresses: split it", addressesMax)

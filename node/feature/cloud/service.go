@@ -14,6 +14,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/asset"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/engine"
 	"fengsui/capture/event"
 	"fengsui/capture/zone"
@@ -21,7 +22,6 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/cloud/provider"
-	"fengsui/node/feature/scanpermit"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/directory"
 	"fengsui/node/storage/docstore"
@@ -50,7 +50,7 @@ type Tenant struct {
 type VPC struct {
 	ID       string   `json:"id" maxLength:"39"`
 	Name     string   `json:"name,omitempty" maxLength:"128"`
-	Networks []string `json:"networks,omitempty" maxItems:"32"`
+	Networks []string `json:"networks,omitempty" format:"networks" maxItems:"32"`
 	VNI      uint32   `json:"vni,omitempty" doc:"of its VXLAN or GENEVE tunnels"`
 	// Management marks the VPC from which the cloud is administered.
 	Management bool `json:"management,omitempty" doc:"the cloud is run from it"`
@@ -155,7 +155,7 @@ func (t *Tenant) check() error {
 			return fmt.Errorf("%.40q is not a valid VPC ID, or is listed twice", v.ID)
 		}
 		for _, text := range v.Networks {
-			if _, err := scanpermit.ParseNetwork(text); err != nil {
+			if _, err := uservalue.ParsePrefix(text); err != nil {
 				return err
 			}
 		}

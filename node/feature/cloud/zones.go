@@ -10,11 +10,11 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/engine"
 	"fengsui/capture/zone"
 	"fengsui/federation/task"
 	"fengsui/node/feature/cloud/provider"
-	"fengsui/node/feature/scanpermit"
 	"fengsui/node/infra/background"
 	"fengsui/node/storage/lwwstore"
 )
@@ -47,8 +47,8 @@ func (r *tenantResources) mergeVPCs(t *Tenant) []VPC {
 
 func parsePrefixes(texts []string) (list []netip.Prefix) {
 	for _, text := range texts {
-		p, _ := scanpermit.ParseNetwork(text) // validated when it was entered
-		list = append(list, p)
+		p, _ := uservalue.ParsePrefix(text) // validated when it was entered
+		list = append(list, p.Masked())
 	}
 	return list
 }

@@ -20,7 +20,7 @@ import (
 // RecentFilter selects the attackers or accounts of recent alert groups.
 type RecentFilter struct {
 	Scope  triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! after the code, that site alone"`
-	Hours  int          `query:"hours" minimum:"0" maximum:"168" doc:"how far back; default 24 for attackers and 168 for accounts"`
+	Hours  int          `query:"hours" format:"hours" minimum:"0" maximum:"168" doc:"how far back; default 24, and 168 for accounts"`
 	Text   string       `query:"q" maxLength:"256" doc:"a part of the address or name"`
 	Offset int          `query:"offset" minimum:"0"`
 	Limit  int          `query:"limit" default:"100" minimum:"1" maximum:"10000"`

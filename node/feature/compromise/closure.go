@@ -16,7 +16,7 @@ import (
 // ClosureChoice selects the hosts and alert groups to close with an incident.
 type ClosureChoice struct {
 	// Hosts holds IDs, addresses or names. An empty list that is not nil chooses no host.
-	Hosts []string `json:"hosts,omitzero" required:"false" maxItems:"1000" doc:"to clean; absent: the proposed ones"`
+	Hosts []string `json:"hosts,omitzero" format:"host" required:"false" maxItems:"1000" doc:"to clean; absent: the proposed ones"`
 
 	KeepGroups bool `json:"keep_groups,omitempty" doc:"leave all alert groups open"`
 }

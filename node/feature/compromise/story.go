@@ -4,13 +4,13 @@ import (
 	"cmp"
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
@@ -145,7 +145,7 @@ func (svc *Service) lookUp(ix *index, ref string, views directories, owns Owns) 
 
 // matcherFor returns a function that reports whether a host has the given address or name.
 func (svc *Service) matcherFor(ref string, views directories) func(*host) bool {
-	if address, err := netip.ParseAddr(ref); err == nil {
+	if address, err := uservalue.ParseAddress(ref); err == nil {
 		address = address.Unmap()
 		return func(h *host) bool {
 			return h.address() == address ||

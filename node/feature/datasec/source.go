@@ -40,7 +40,7 @@ type Source struct {
 	docstore.Head
 	Kind string `json:"kind" enum:"postgresql,mysql,sqlserver,oracle,smb,folder,api"`
 	// Address is host:port, or the path of a folder. For an API it may also be a network.
-	Address string `json:"address" maxLength:"255" doc:"host and port; of a folder its path; of an API also a network"`
+	Address string `json:"address" format:"host" maxLength:"255" doc:"host and port; of a folder its path; of an API also a network"`
 	// Database is the database name, the Oracle service name, or an SMB share with an optional folder.
 	Database string `json:"database,omitempty" maxLength:"255" doc:"or Oracle's service, or the share with a folder in it"`
 	User     string `json:"user,omitempty" maxLength:"128"`
@@ -49,7 +49,7 @@ type Source struct {
 	// TLS requires a server certificate that this machine trusts.
 	TLS bool `json:"tls,omitempty" doc:"the database has a certificate that this machine believes"`
 	// ScanIntervalDays is the interval between scans. The default is 7.
-	ScanIntervalDays int `json:"days,omitempty" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
+	ScanIntervalDays int `json:"days,omitempty" format:"days" minimum:"0" maximum:"366" doc:"between two searches; 7 without it"`
 	// MaxGrade is the highest sensitivity grade that the source may hold without raising an alert; 0 means no limit.
 	// Grades run from 1 (public) to 4 (highly sensitive).
 	MaxGrade int `json:"ceiling,omitempty" minimum:"0" maximum:"4" doc:"the highest grade that may lie here: more raises an alert"`

@@ -98,7 +98,7 @@ type Honeypot struct {
 	Host string `json:"host,omitempty" maxLength:"32" doc:"the name that it gives itself"`
 	// Ignore lists the addresses and networks whose connections are closed without an alert, such as the site's own
 	// scanners.
-	Ignore []string  `json:"ignore,omitempty" maxItems:"100" doc:"addresses and networks that are hung up on without an alert: one's own scanners"`
+	Ignore []string  `json:"ignore,omitempty" format:"networks" maxItems:"100" doc:"your own scanners: disconnected without an alert"`
 	Off    bool      `json:"off,omitempty"`
 	Since  time.Time `json:"since,omitzero" readOnly:"true" doc:"when it was switched on"`
 	State  State     `json:"state,omitzero" readOnly:"true" doc:"absent until its node has answered"`

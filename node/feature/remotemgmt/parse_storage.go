@@ -10,10 +10,13 @@ import (
 	"fengsui/node/config"
 )
 
+// retentionPaths maps the keys of the setting "retention" to those of the configuration.
+var retentionPaths = map[string]string{
+	"history": "history.days", "events": "store.events", "logs": "store.logs", "alerts": "store.alerts",
+}
+
 func parseRetention(args []string) (config.IssuedKeys, error) {
-	issued, err := parseKeys(args, map[string]string{
-		"history": "history.days", "events": "store.events", "logs": "store.logs", "alerts": "store.alerts",
-	})
+	issued, err := parseKeys(args, retentionPaths)
 	if err != nil {
 		return nil, err
 	}

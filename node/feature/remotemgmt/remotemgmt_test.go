@@ -48,7 +48,7 @@ func TestParse(t *testing.T) {
 		"evidence on\nevidence off":           "repeats one",
 		"retention logs=183":                  "184",
 		"retention alerts=200":                "at least the default",
-		"retention logs=1y":                   "not a whole number",
+		"retention logs=1h":                   "not a whole number",
 		"retention quota=1":                   "none of the keys alerts, events, history, logs",
 		"backup dir=backups":                  "absolute",
 		"backup events=some":                  "backup.events",

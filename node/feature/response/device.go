@@ -31,8 +31,8 @@ type Device struct {
 	// Text is the YAML of the device's profile. A built-in profile is copied here, so that an upgrade cannot change how
 	// an earlier action is undone.
 	Text     string   `json:"text,omitempty" maxLength:"32768" doc:"the profile as YAML. A shipped one is copied, so that no upgrade changes how an act is undone"`
-	Networks []string `json:"networks,omitempty" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
-	Exempt   []string `json:"spare,omitempty" maxItems:"500" doc:"addresses and networks that it is never turned against"`
+	Networks []string `json:"networks,omitempty" format:"networks" maxItems:"200" doc:"it isolates hosts of these networks only; default: any"`
+	Exempt   []string `json:"spare,omitempty" format:"networks" maxItems:"500" doc:"addresses and networks that it is never turned against"`
 	DryRun   bool     `json:"dry,omitempty" doc:"on trial: new orders show what they would send"`
 	Actions  []string `json:"acts,omitempty" readOnly:"true"`
 	Leased   bool     `json:"leased,omitempty" readOnly:"true" doc:"it ends acts by itself when the line is lost"`

@@ -147,7 +147,7 @@ func (o *Order) updateApprovalState() {
 // Request is a person's request to block or isolate an address.
 type Request struct {
 	Action   string        `json:"act" enum:"block,isolate"`
-	Target   string        `json:"target" maxLength:"64" doc:"one address"`
+	Target   string        `json:"target" format:"host" maxLength:"64" doc:"one address"`
 	Devices  []string      `json:"devices,omitempty" maxItems:"64" doc:"default: all that can"`
 	Duration time.Duration `json:"for_ns"`
 	Reason   string        `json:"reason" minLength:"1" maxLength:"500"`

@@ -11,6 +11,7 @@ import (
 	"golang.org/x/net/idna"
 	"golang.org/x/net/publicsuffix"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/chinatime"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/storage/docstore"
@@ -36,14 +37,14 @@ type Permit struct {
 	docstore.Head
 	Reference string   `json:"reference" maxLength:"128" doc:"number or title of the written authorisation"`
 	GrantedBy string   `json:"granted_by" maxLength:"128" doc:"who has signed it for the owner of the targets"`
-	Targets   []string `json:"targets" doc:"networks, addresses and host names; *.example.gov.cn stands for all names below"`
+	Targets   []string `json:"targets" format:"hosts" doc:"networks, addresses and host names; *.example.gov.cn stands for all names below"`
 	// Exclude lists targets, written like Targets, that must never be probed, even if another permit allows them.
-	Exclude  []string  `json:"exclude,omitempty" doc:"of the same forms: never probed, whatever another authorisation says"`
+	Exclude  []string  `json:"exclude,omitempty" format:"hosts" doc:"of the same forms: never probed, whatever another authorisation says"`
 	Purposes []string  `json:"purposes" enum:"inventory,weaknesses,data"`
-	From     time.Time `json:"from,omitzero"`
-	Until    time.Time `json:"until"`
+	From     time.Time `json:"from,omitzero" format:"future-time"`
+	Until    time.Time `json:"until" format:"expiry"`
 	// Hours limits probing to a time of day in Beijing time, such as 22:00-06:00. If it is empty, any time is allowed.
-	Hours string `json:"hours,omitempty" maxLength:"11" doc:"of the day in Beijing time, such as 22:00-06:00; none: any"`
+	Hours string `json:"hours,omitempty" format:"clock-range" maxLength:"11" doc:"of the day in Beijing time, such as 22:00-06:00; none: any"`
 	// Rate is the maximum number of probes per second. It defaults to rateDefault.
 	Rate int `json:"rate,omitempty" doc:"probes a second at most; 50 without it"`
 }
@@ -130,22 +131,10 @@ type target struct {
 // addresses.
 var hostNamePattern = lazyregexp.New(`^([a-z0-9_][a-z0-9_-]{0,62}\.){0,16}[a-z][a-z0-9-]{0,62}$`)
 
-// ParseNetwork reads a network or a single address.
-func ParseNetwork(text string) (netip.Prefix, error) {
-	if a, err := netip.ParseAddr(text); err == nil && a.Zone() == "" {
-		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), nil
-	}
-	p, err := netip.ParsePrefix(text)
-	if err != nil || p.Addr().Is4In6() {
-		return netip.Prefix{}, fmt.Errorf("%.80q is not a network: use a form such as 10.20.0.0/16 or 10.20.6.11", text)
-	}
-	return p.Masked(), nil
-}
-
 func parseTarget(text string) (target, error) {
 	text = strings.TrimSpace(text)
-	if p, err := ParseNetwork(text); err == nil {
-		return target{network: p}, nil
+	if p, err := uservalue.ParsePrefix(text); err == nil {
+		return target{network: p.Masked()}, nil
 	}
 	name, wildcard := strings.CutPrefix(strings.ToLower(strings.TrimSuffix(text, ".")), "*.")
 	name, err := idna.ToASCII(name)

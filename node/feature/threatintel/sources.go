@@ -42,9 +42,9 @@ type Source struct {
 	// Private keeps the source's claims at this site. They are neither sent to other sites nor served over TAXII.
 	Private bool `json:"private,omitempty" doc:"neither sent down nor served by TAXII"`
 	// PullHours is the interval between two downloads of the source, in hours. It defaults to 6.
-	PullHours int `json:"hours,omitempty" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
+	PullHours int `json:"hours,omitempty" format:"hours" minimum:"0" maximum:"23" doc:"between two pulls; none: 6"`
 	// Own lists the site's own names and networks. Only a source of KindOwn has them.
-	Own []string `json:"own,omitempty" maxItems:"2000"`
+	Own []string `json:"own,omitempty" format:"hosts" maxItems:"2000"`
 	client.Endpoint
 }
 

@@ -67,7 +67,7 @@ type UpdateResult struct {
 type UpdateSettings struct {
 	Enabled       *bool            `json:"enabled,omitempty"`
 	Kind          string           `json:"kind,omitempty" enum:",ruleset,sigma,catalog,indicators" doc:"of a source that is added"`
-	IntervalHours int              `json:"hours,omitempty" minimum:"0" maximum:"720"`
+	IntervalHours int              `json:"hours,omitempty" format:"hours" minimum:"0" maximum:"720"`
 	SkipRollout   *bool            `json:"at_once,omitempty"`
 	Rollout       *api.RolloutPlan `json:"rollout,omitempty"`
 	DefaultURL    bool             `json:"default_url,omitempty" doc:"go back to the publisher's address, without a proxy"`

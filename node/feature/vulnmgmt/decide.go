@@ -15,7 +15,7 @@ type Verdict struct {
 	State  State  `json:"state" enum:"open,accepted,false,mended" doc:"open takes a decision back; mended is a retest by hand, and holds until it is seen again"`
 	Reason string `json:"reason,omitempty" maxLength:"500"`
 	// Until is the end of a risk acceptance. It must be within a year.
-	Until time.Time `json:"until,omitzero" doc:"of accepted: within a year"`
+	Until time.Time `json:"until,omitzero" format:"expiry" doc:"of accepted: within a year"`
 }
 
 // Decision is a stored verdict. Its ID is that of the vulnerability. Head holds that ID, the version for optimistic

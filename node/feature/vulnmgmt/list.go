@@ -2,10 +2,10 @@ package vulnmgmt
 
 import (
 	"cmp"
-	"net/netip"
 	"slices"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/vuln"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/assets/lookup"
@@ -20,7 +20,7 @@ type Filter struct {
 	// Scope is a site code. It selects that site and all below it or, if followed by "!", that site alone.
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 	Text   string `query:"q" maxLength:"256" doc:"words that must all occur in number, title, component, tool, host, asset, system or unit"`
-	Host   string `query:"host" maxLength:"255" doc:"an address, a network or a name"`
+	Host   string `query:"host" format:"host" maxLength:"255" doc:"an address, a network or a name"`
 	Zone   string `query:"zone" maxLength:"256" doc:"- for none"`
 	System string `query:"system" maxLength:"256" doc:"- for none"`
 	// State defaults to the vulnerabilities that need a fix: open or ticketed. "false" means a false positive, and
@@ -121,7 +121,7 @@ const (
 type search struct {
 	Filter
 	words               []string
-	network             netip.Prefix
+	network             uservalue.Network
 	stateMask, onlyMask uint16
 }
 
@@ -135,7 +135,7 @@ func newSearch(f Filter) *search {
 	}
 	s.words = s.words[:min(len(s.words), wordsMax)]
 	s.Host = normalizeHost(f.Host)
-	s.network, _ = netip.ParsePrefix(f.Host) // an invalid prefix contains no address
+	s.network, _ = uservalue.ParseNetwork(f.Host) // an invalid network contains no address
 	if f.State == "all" {
 		s.stateMask = allStatesMask
 	}

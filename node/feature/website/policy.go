@@ -18,6 +18,7 @@ import (
 	"fengsui/capture/yamltext"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/lazyregexp"
+	"fengsui/internal/netrange"
 	"fengsui/node/feature/website/fetch"
 	"fengsui/node/feature/website/vulnscan"
 	"fengsui/node/site/policy"
@@ -42,10 +43,10 @@ type Entry struct {
 	// to the site that registered the website.
 	ProbeFrom []identity.Site `json:"from,omitempty" doc:"the sites that look; none: the one that has entered it"`
 	// IntervalSeconds is the time between checks; the default is 300.
-	IntervalSeconds int    `json:"every,omitempty" doc:"seconds between rounds; 300 without it"`
+	IntervalSeconds int    `json:"every,omitempty" format:"seconds" doc:"seconds between rounds; 300 without it"`
 	Expect          string `json:"expect,omitempty" doc:"words that the page must show"`
 	// Addresses lists the networks that the name may resolve to. If it is empty, they are learned.
-	Addresses []string `json:"addresses,omitempty" doc:"networks to which its name may lead; none: they are learnt"`
+	Addresses []string `json:"addresses,omitempty" format:"networks" doc:"networks to which its name may lead; none: they are learnt"`
 	// Resolvers lists DNS servers that are queried in addition to the node's own.
 	Resolvers []string `json:"resolvers,omitempty" doc:"asked beside the node's own"`
 	// Trusted lists other domains that belong with the website, and so are not suspicious.
@@ -68,11 +69,8 @@ func (e Entry) interval() time.Duration {
 
 func (e Entry) parseNetworks() (list []netip.Prefix, err error) {
 	for _, text := range e.Addresses {
-		p, err := netip.ParsePrefix(text)
-		if a, addrErr := netip.ParseAddr(text); addrErr == nil {
-			p, err = a.Prefix(a.BitLen())
-		}
-		if err != nil || p.Bits() < 8 {
+		p := netrange.Parse(text)
+		if p.Bits() < 8 { // an invalid network has -1
 			return nil, fmt.Errorf("%.60q is neither an address nor a network of at most /8", text)
 		}
 		list = append(list, p)

@@ -13,6 +13,7 @@ import (
 
 	office "fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/website/fetch"
@@ -197,7 +198,8 @@ func entryOf(row table.Row) (e Entry, err error) {
 	if cellText("expect") == "" {
 		e.Expect = ""
 	}
-	e.Addresses = splitItems(cellText("addresses"))
+	var errAddresses error
+	e.Addresses, errAddresses = uservalue.Networks.NormalizeList(splitItems(cellText("addresses")), time.Now())
 	e.Resolvers = splitItems(cellText("resolvers"))
 	e.Trusted = splitItems(cellText("trusted"))
 	for _, site := range splitItems(cellText("from")) {
@@ -207,7 +209,7 @@ func entryOf(row table.Row) (e Entry, err error) {
 	e.IntervalSeconds, errEvery = parseSeconds(cellText("every"))
 	e.Internal, errInside = parseYesNo(cellText("inside"))
 	e.Paused, errPaused = parseYesNo(cellText("paused"))
-	return e, cmp.Or(errEvery, errInside, errPaused)
+	return e, cmp.Or(errAddresses, errEvery, errInside, errPaused)
 }
 
 // parseSeconds parses an interval such as 300, 5m or 5分钟.
@@ -215,13 +217,7 @@ func parseSeconds(cell string) (int, error) {
 	if n, err := strconv.Atoi(cmp.Or(cell, "0")); err == nil {
 		return n, nil
 	}
-	toGoUnits := strings.NewReplacer(
-		"每", "", " ", "", // "every", and spaces
-		"分钟", "m", "分", "m", "min", "m",
-		"小时", "h",
-		"秒", "s",
-	)
-	d, err := time.ParseDuration(toGoUnits.Replace(cell))
+	d, err := uservalue.ParseDuration(strings.NewReplacer("每", "", " ", "").Replace(cell)) // 每 means "every"
 	if err != nil || d < time.Second {
 		return 0, fmt.Errorf("%.20q is not an interval: write seconds, or 5m", cell)
 	}

@@ -10,11 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/i18n"
-
-	"fengsui/internal/timeutil"
 )
 
 // DefaultDataDir is the data directory of a node installed from a package.
@@ -75,7 +74,7 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs stri
 	// Set up the output format from -o and --json, even if parsing fails.
 	defer f.applyFormat()
 	// Apply --lang and -o first, so that they also govern the message for an error in an earlier flag. This call also
-	// rewrites two forms that package flag cannot parse: --wait without a value, and days in --duration.
+	// rewrites --wait without a value, which package flag cannot parse.
 	args = f.preprocessArgs(args)
 	// Package flag stops at the first positional argument, so collect that argument and parse again. Everything after
 	// "--" is positional.
@@ -102,6 +101,9 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs stri
 		return Usagef("unexpected argument %q: want %s", f.Args[maxArgs], expectedArgs)
 	case len(f.Args) < minArgs:
 		return Usagef("want %s", expectedArgs)
+	}
+	if err := uservalue.CheckRangeEnd(f.typedText("since"), f.typedText("until"), time.Now()); err != nil {
+		return Usagef("--until: %v", err)
 	}
 	// Mark the output as a stream if one of streamFlags was given. This fails for CSV, which cannot be streamed.
 	return f.detectStreaming()
@@ -185,22 +187,6 @@ func ReadInput(e Env, name string, bytesMax int64) ([]byte, error) {
 		return nil, fmt.Errorf("read %s: larger than %d MiB", name, bytesMax>>20)
 	}
 	return b, nil
-}
-
-// ParseTime parses an RFC 3339 time, or an age such as 15m or 7d that is counted back from the current time.
-func ParseTime(s string) (time.Time, error) {
-	if s == "" {
-		return time.Time{}, nil
-	}
-	if age, ok := timeutil.ParseAge(s); ok {
-		return time.Now().Add(-age), nil
-	}
-	t, err := time.Parse(time.RFC3339, s)
-	if err != nil {
-		return time.Time{}, fmt.Errorf("%q is neither a time such as 2026-03-12T08:00:00+08:00 nor an age such as 15m",
-			s)
-	}
-	return t, nil
 }
 
 // ApplyGivenFlags copies the flags that the user gave into variables. fields maps a flag's name to its variable, which

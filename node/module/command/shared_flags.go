@@ -5,10 +5,10 @@ import (
 	"errors"
 	"flag"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/i18n"
@@ -103,8 +103,7 @@ func IsBoolFlag(f *flag.Flag) bool {
 }
 
 // preprocessArgs runs before the flags are parsed. It applies --lang and -o at once, so that they also govern the
-// message for an error in an earlier flag. It also rewrites a --wait without a duration to --wait=true, and converts
-// days in --duration to hours.
+// message for an error in an earlier flag. It also rewrites a --wait without a duration to --wait=true.
 func (f *Flags) preprocessArgs(args []string) []string {
 	args = slices.Clone(args)
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
@@ -122,10 +121,6 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			continue
 		}
 		switch { // errors are ignored here, because parsing reports them later
-		case name == "duration" && hasValue:
-			args[i] = "--duration=" + daysInHours(value)
-		case name == "duration" && i+1 < len(args):
-			args[i+1] = daysInHours(value)
 		case name == "lang":
 			_ = f.Env.setLanguage(value)
 		// Apply -o only if it is the common flag, which declareCommon marks in skipInVisit. A command's own flag of
@@ -141,18 +136,8 @@ func (f *Flags) preprocessArgs(args []string) []string {
 }
 
 func isDuration(value string) bool {
-	_, err := time.ParseDuration(value)
+	_, err := uservalue.ParseDuration(value)
 	return err == nil
-}
-
-// daysInHours converts a value such as 30d to 720h, because Go durations have no unit for days.
-func daysInHours(value string) string {
-	if number, ok := strings.CutSuffix(value, "d"); ok {
-		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
-			return strconv.FormatUint(24*days, 10) + "h"
-		}
-	}
-	return value
 }
 
 // flagError converts an error of package flag to a help request or a usage error.
@@ -227,11 +212,7 @@ func (f *Flags) Alias(preferred string, older ...string) {
 		if name == target.Name {
 			continue
 		}
-		declare := f.Func
-		if IsBoolFlag(target) {
-			declare = f.BoolFunc
-		}
-		declare(name, target.Usage, func(v string) error { return f.Set(target.Name, v) })
+		f.redirect(name, target, func(v string) error { return f.Set(target.Name, v) })
 		f.skipInVisit[name] = true
 	}
 }
@@ -258,31 +239,23 @@ func (f *Flags) Visit(fn func(*flag.Flag)) {
 // WaitFor declares --wait and --timeout. For compatibility, --wait also accepts a duration. The result is the duration
 // given with either flag, ifBare if --wait was given without one, and ifUnset otherwise.
 func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
-	limit, durationGiven := ifUnset, false
-	setLimit := func(v string) (err error) {
-		limit, err = time.ParseDuration(v)
-		if err != nil {
-			return errors.New("want a time such as 30s or 5m")
-		}
-		durationGiven = true
-		return nil
-	}
+	limit := f.Duration("timeout", ifUnset, "how long to wait")
 	f.waitValueOptional = true
-	f.Func("timeout", "how long to wait", setLimit)
-	f.Func("wait", "wait for the result", func(v string) error {
+	f.redirect("wait", f.Lookup("timeout"), func(v string) error {
 		switch v {
 		case "true": // a bare --wait, as rewritten by preprocessArgs
-			if !durationGiven {
-				limit = ifBare
+			if f.typedText("timeout") == "" {
+				*limit = ifBare
 			}
 		case "false":
-			limit = ifUnset
+			*limit = ifUnset
 		default:
-			return setLimit(v)
+			return f.Set("timeout", v)
 		}
 		return nil
 	})
-	return &limit
+	f.Lookup("wait").Usage = "wait for the result"
+	return limit
 }
 
 // Completer returns the candidates for shell completion. args are the arguments before the one being typed.

@@ -28,7 +28,7 @@ const (
 // OrderRequest gives an order.
 type OrderRequest struct {
 	Action blockstate.Action `json:"action" enum:"block,isolate"`
-	Target string            `json:"target" minLength:"1" maxLength:"256" doc:"an address; for an isolation also a host's name"`
+	Target string            `json:"target" format:"host" minLength:"1" maxLength:"256" doc:"an address; for an isolation also a host's name"`
 	// An isolation has one site, without those below it.
 	Sites    []string      `json:"sites,omitempty" maxItems:"500" doc:"CODE with the sites below, CODE! alone, or all; default: this site"`
 	Duration time.Duration `json:"for_ns"`
@@ -38,7 +38,7 @@ type OrderRequest struct {
 
 // ChangeRequest extends or lifts the active orders that it selects.
 type ChangeRequest struct {
-	Target   string            `json:"target" minLength:"1" maxLength:"256" doc:"an order's id, an address, or a host's name"`
+	Target   string            `json:"target" format:"host" minLength:"1" maxLength:"256" doc:"an order's id, an address, or a host's name"`
 	Site     identity.Site     `json:"site,omitempty" maxLength:"32" doc:"only the orders for this site; a wider one is lifted for it alone"`
 	Action   blockstate.Action `json:"action,omitempty" enum:"block,isolate,suppress"`
 	Duration time.Duration     `json:"for_ns,omitempty" doc:"to extend: the time from now to the new end"`

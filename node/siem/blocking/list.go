@@ -22,7 +22,7 @@ const maxSubtreeEffects = 100_000
 
 // OrderFilter selects orders.
 type OrderFilter struct {
-	Target string            `query:"target" maxLength:"256" doc:"an order's id, an address, or a host's name"`
+	Target string            `query:"target" format:"host" maxLength:"256" doc:"an order's id, an address, or a host's name"`
 	Site   string            `query:"site" maxLength:"32" doc:"only those that apply at this site or below it; with ! after the code, at it"`
 	Action blockstate.Action `query:"action" enum:"block,isolate,suppress"`
 	Ended  bool              `query:"ended" doc:"also those that were lifted or have expired"`

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/event"
 	"fengsui/deploy/systemd"
 	"fengsui/federation/durable"
@@ -210,6 +211,7 @@ func runStoreServe(ctx context.Context, e command.Env, args []string) (err error
 	backupInterval := f.Duration("backup-every", 24*time.Hour, "time between two backups")
 	// These are the retention periods, indexed by event class.
 	retentionDays := []*int{f.Int("events", 184, "days"), f.Int("logs", 184, "days"), f.Int("alerts", 366, "days")}
+	f.SetKind(uservalue.Days, "events", "logs", "alerts")
 	if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/relay"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/netrange"
@@ -30,7 +31,7 @@ const (
 
 // Declaration states that an address or a network is a relay of a certain kind.
 type Declaration struct {
-	Address string     `json:"address" maxLength:"64" doc:"an address or a network, such as 10.0.0.8 or 203.0.113.0/24"`
+	Address string     `json:"address" format:"address-range" maxLength:"64" doc:"an address or a network, such as 10.0.0.8 or 203.0.113.0/24"`
 	Kind    relay.Kind `json:"kind" enum:"proxy,load_balancer,cdn,dns_forwarder,nat,mail_gateway,log_relay,scanner,jump_host"`
 	Note    string     `json:"note,omitempty" maxLength:"200"`
 }
@@ -114,7 +115,7 @@ func (s *Service) Load() error {
 	}
 	kinds := make(map[netip.Prefix]relay.Kind, len(stored))
 	for _, r := range stored {
-		network, err := parseNetwork(r.Address)
+		network, err := uservalue.ParsePrefix(r.Address)
 		if err != nil {
 			return err
 		}
@@ -124,34 +125,44 @@ func (s *Service) Load() error {
 	return nil
 }
 
-// Set declares an address or a network, or replaces its declaration.
+// Set declares an address or a network, or replaces its declaration. A range is stored as its networks, of which Set
+// returns the first.
 func (s *Service) Set(ctx context.Context, d Declaration) (Relay, error) {
-	network, err := parseNetwork(d.Address)
+	network, err := uservalue.ParseNetwork(d.Address)
 	if err != nil {
-		return Relay{}, err
+		return Relay{}, docstore.Invalidf("%v", err)
+	}
+	addresses := network.CIDRs()
+	for _, address := range addresses {
+		if err := checkNetwork(netrange.Parse(address)); err != nil {
+			return Relay{}, err
+		}
 	}
 	if !slices.Contains(relay.Kinds(), d.Kind) {
 		return Relay{}, docstore.Invalidf("%.64q is not a kind of relay", d.Kind)
 	}
-	d.Address = netrange.Format(network)
 	d.Note = strings.TrimSpace(d.Note)
-	id := IDOf(d.Address)
 	err = docstore.Retry(func() error {
 		stored, err := s.relays.All()
 		if err != nil {
 			return err
 		}
-		next := &Relay{Head: docstore.Head{ID: id}, Declaration: d}
-		if old := stored[id]; old != nil {
-			next.Head = old.Head
+		var changes []docstore.Change
+		for _, address := range addresses {
+			next := &Relay{Head: docstore.Head{ID: IDOf(address)}, Declaration: d}
+			next.Address = address
+			if old := stored[next.ID]; old != nil {
+				next.Head = old.Head
+			}
+			changes = append(changes, s.relays.Put(next))
 		}
 		// The two strings name the object and the action in the audit trail.
-		return s.cfg.Docs.Commit(ctx, "relay "+d.Address, fmt.Sprintf("declared as %s", d.Kind), s.relays.Put(next))
+		return s.cfg.Docs.Commit(ctx, "relay "+network.String(), fmt.Sprintf("declared as %s", d.Kind), changes...)
 	})
 	if err != nil {
 		return Relay{}, err
 	}
-	saved, err := s.relays.Get(id)
+	saved, err := s.relays.Get(IDOf(addresses[0]))
 	if err != nil {
 		return Relay{}, err
 	}
@@ -187,39 +198,31 @@ func (s *Service) List() (List, error) {
 
 // IDOf returns the ID under which an address or a network is declared.
 func IDOf(address string) string {
-	if network, err := parseNetwork(address); err == nil {
+	if network, err := uservalue.ParsePrefix(address); err == nil {
 		address = netrange.Format(network)
 	}
 	return strings.ReplaceAll(address, "/", "_")
 }
 
-func parseNetwork(text string) (netip.Prefix, error) {
-	text = strings.TrimSpace(text)
-	if addr, err := netip.ParseAddr(text); err == nil {
-		addr = addr.Unmap()
-		return netip.PrefixFrom(addr, addr.BitLen()), nil
-	}
-	network, err := netip.ParsePrefix(text)
-	if err != nil || network.Addr().Is4In6() {
-		return netip.Prefix{}, docstore.Invalidf("%.64q is neither an address nor a network", text)
-	}
+// checkNetwork refuses a network that is unlikely to be meant as a relay.
+func checkNetwork(network netip.Prefix) error {
 	minBits := minIPv6Bits
 	if network.Addr().Is4() {
 		minBits = minIPv4Bits
 	}
 	if network.Bits() < minBits {
-		return netip.Prefix{}, docstore.Invalidf("%s is too wide for a relay: the widest is /%d", text, minBits)
+		return docstore.Invalidf("%s is too wide for a relay: the widest is /%d", network, minBits)
 	}
 	if network != network.Masked() {
-		return netip.Prefix{}, docstore.Invalidf("%s is ambiguous: write %s for the host or %s for its network",
-			text, network.Addr(), network.Masked())
+		return docstore.Invalidf("%s is ambiguous: write %s for the host or %s for its network",
+			network, network.Addr(), network.Masked())
 	}
-	return network, nil
+	return nil
 }
 
 func compareAddresses(a, b string) int {
 	// Both were validated before they were stored.
-	x, _ := parseNetwork(a)
-	y, _ := parseNetwork(b)
+	x, _ := uservalue.ParsePrefix(a)
+	y, _ := uservalue.ParsePrefix(b)
 	return cmp.Or(x.Addr().Compare(y.Addr()), cmp.Compare(x.Bits(), y.Bits()))
 }

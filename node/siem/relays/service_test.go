@@ -96,3 +96,16 @@ func TestSuggestionIsStoredUntilDeclared(t *testing.T) {
 		t.Errorf("after the declaration: %+v, %v", list, err)
 	}
 }
+
+func TestARangeIsDeclaredExactly(t *testing.T) {
+	svc := newService(docstoretest.New(t), lwwstoretest.New(t, testSite))
+	if _, err := svc.Set(t.Context(), Declaration{Address: "１０.0.0.1～6", Kind: relay.Proxy}); err != nil {
+		t.Fatal(err)
+	}
+	for last := range byte(8) {
+		address := netip.AddrFrom4([4]byte{10, 0, 0, last})
+		if got, want := svc.cfg.Table.KindOf(address) == relay.Proxy, last >= 1 && last <= 6; got != want {
+			t.Errorf("%v is a proxy: got %v, want %v", address, got, want)
+		}
+	}
+}

@@ -44,7 +44,7 @@ func (m *Manager) PutSource(ctx context.Context, c api.CollectorChange) (api.Col
 		if err := checkConflict(others, sourceItem(api.OriginAPI, source)); err != nil {
 			return "", api.Problemf(api.CodeConflict, "", "%v", err)
 		}
-		toSave.Sources = upsertEntry(toSave.Sources, c.Name, entry{Name: source.Name, Settings: values})
+		toSave.Sources = upsertEntry(toSave.Sources, c.Name, entry{Name: source.Name, Settings: source.Normalize(values)})
 		// The callback returns a label that names the source. The change is rolled back unless that source opens
 		// successfully.
 		return kindSource + " " + source.Name, nil
@@ -110,7 +110,7 @@ func (m *Manager) PutInput(ctx context.Context, c api.CollectorChange) (api.Coll
 		}
 		toSave.Inputs = upsertEntry(toSave.Inputs, c.Name, entry{
 			Name:     in.Name,
-			Settings: values,
+			Settings: in.Normalize(values),
 			Confined: isRemoteChange,
 		})
 		return kindInput + " " + in.Name, nil

@@ -264,7 +264,7 @@ func TestARangeIsCoveredExactly(t *testing.T) {
 	for range 100 {
 		from := r.IntN(512)
 		to := from + r.IntN(512)
-		list := rangeToPrefixes(at(from), at(to))
+		list, _ := readHomeNetwork(at(from).String() + "-" + at(to).String())
 		for n := range 1024 {
 			if slices.ContainsFunc(list, func(p netip.Prefix) bool {
 				return p.Contains(at(n))

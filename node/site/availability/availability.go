@@ -215,8 +215,8 @@ func union(list []span) (out []span) {
 // MaintenanceWindow is a time in which downtime counts as planned.
 type MaintenanceWindow struct {
 	docstore.Head
-	From   time.Time `json:"from"`
-	To     time.Time `json:"to"`
+	From   time.Time `json:"from" format:"future-time"`
+	To     time.Time `json:"to" format:"expiry"`
 	Reason string    `json:"reason" minLength:"1" maxLength:"200"`
 }
 

@@ -76,8 +76,8 @@ func TestAnOfferInChineseTermsHasTheSameEffect(t *testing.T) {
 			if regexp.MustCompile(`[a-z]`).MatchString(terms) {
 				t.Errorf("the offer %q has the terms %q, want Chinese", o.Name.EN, terms)
 			}
-			attrs := must(normalizeAttrs(c.plan, zh.Attrs))
-			want := fmt.Sprint(o.Entry.What, " ", o.Entry.By, " ", must(normalizeAttrs(c.plan, o.Entry.Attrs)))
+			attrs := must(normalizeAttrs(c.plan, zh.Attrs, c.now))
+			want := fmt.Sprint(o.Entry.What, " ", o.Entry.By, " ", must(normalizeAttrs(c.plan, o.Entry.Attrs, c.now)))
 			is(t, want, c.storedEventName(zh.What), c.storedRoleName(zh.By), attrs)
 		}
 		if len(offers) < 5 {

@@ -361,7 +361,7 @@ func (e *Engine) Advise(ctx context.Context, who Caller, number string, facts ma
 	if err != nil {
 		return Advice{}, err
 	}
-	given, err := normalizeAttrs(c.plan, facts)
+	given, err := normalizeAttrs(c.plan, facts, c.now)
 	all := c.facts()
 	maps.Copy(all, given)
 	return advise(c.plan, c.levelTables(), all), err

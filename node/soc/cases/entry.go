@@ -7,6 +7,7 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 )
@@ -62,7 +63,7 @@ func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 		return nil, invalidf("it cannot have happened at %s", in.At.Format(time.RFC3339))
 	}
 	var err error
-	e.Attrs, err = normalizeAttrs(c.plan, in.Attrs)
+	e.Attrs, err = normalizeAttrs(c.plan, in.Attrs, c.now)
 	if err != nil {
 		return nil, err
 	}
@@ -161,7 +162,7 @@ func (c *caseState) supportsEvent(eventKind string) bool {
 }
 
 // normalizeAttrs validates an entry's attributes against the plan, and converts them to their stored names.
-func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, error) {
+func normalizeAttrs(p *plan.Plan, attrs map[string]string, now time.Time) (map[string]string, error) {
 	out := map[string]string{}
 	for _, givenKey := range slices.Sorted(maps.Keys(attrs)) {
 		key := p.StoredName("fact", givenKey)
@@ -176,7 +177,7 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 		if err != nil {
 			return nil, invalidf("%v", err)
 		}
-		stored, ok := normalizeAttr(p, key, v)
+		stored, ok := normalizeAttr(p, key, v, now)
 		if !ok || utf8.RuneCountInString(key+v) > attrMax {
 			return nil, invalidf("%.60q is no %.60s that the plan knows, or longer than %d characters", v, givenKey,
 				attrMax)
@@ -187,20 +188,26 @@ func normalizeAttrs(p *plan.Plan, attrs map[string]string) (map[string]string, e
 }
 
 // normalizeAttr returns the stored form of an attribute's value, and reports whether the value is valid.
-func normalizeAttr(p *plan.Plan, key, v string) (string, bool) {
+func normalizeAttr(p *plan.Plan, key, v string, now time.Time) (string, bool) {
 	// The caller has already validated the value of a fact.
 	if _, ok := p.Fact(key); ok {
 		return v, true
 	}
 	switch key {
 	case "until", "at", attrGiven:
-		due, ok := parseDueTime(v, p.Zone)
-		if due.WholeDay {
-			return v, ok
+		direction := uservalue.Past
+		if key == "until" {
+			direction = uservalue.Future
 		}
-		return due.At.Format(minuteLayout), ok
+		date, err := uservalue.ParseTimeIn(v, now, direction, p.Zone)
+		layout := time.DateOnly
+		if date.HasClock {
+			layout = minuteLayout
+		}
+		return date.In(p.Zone).Format(layout), err == nil && isPlausibleTime(date.Time)
 	case "day", "month", "year":
 		layouts := map[string]string{"day": time.DateOnly, "month": "2006-01", "year": "2006"}
+		v, _ = uservalue.Period.Normalize(v, now) // an unknown name stays, and is refused here
 		t, err := time.Parse(layouts[key], v)
 		return v, err == nil && isPlausibleTime(t)
 	// "finding" is the verdict of a higher site on a report: the report was false, or it was withheld.
@@ -371,7 +378,8 @@ func (c *caseState) checkTargets(e *event) error {
 	case Waived:
 		return c.checkWaiver(e)
 	case AttackersNamed:
-		_, err := parseNetworks(e.Text)
+		var err error
+		e.Text, err = normalizeAttackers(e.Text)
 		return err
 	case PublicCleared:
 		isValidTarget = target != nil && target == c.last(PublicDrafted)

@@ -13,9 +13,9 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/netrange"
 )
 
 const (
@@ -148,10 +148,10 @@ func containsAny(network string, addresses []string) bool {
 	if network == "" {
 		return true
 	}
-	prefix := netrange.ParseUnmapped(network)
+	parsed, _ := uservalue.ParseNetwork(network) // Filter.check has read it
 	return slices.ContainsFunc(addresses, func(text string) bool {
 		a, err := netip.ParseAddr(text)
-		return err == nil && prefix.Contains(a.Unmap())
+		return err == nil && parsed.Contains(a)
 	})
 }
 
@@ -164,7 +164,7 @@ func (f *Filter) check(who Caller) error {
 		return staffOnly()
 	}
 	for _, end := range []struct{ name, network string }{{"source", f.Source}, {"target", f.Target}} {
-		if end.network != "" && !netrange.ParseUnmapped(end.network).IsValid() {
+		if _, err := uservalue.ParseNetwork(end.network); err != nil && end.network != "" {
 			return invalidf("%s: %q is no address or network", end.name, end.network)
 		}
 	}

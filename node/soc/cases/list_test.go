@@ -41,6 +41,7 @@ func TestIncidentsAreFilteredByTypeSourceTargetAssetLevelAndState(t *testing.T) 
 			{Filter{Source: "198.51.100.88"}, "[rumour shell]"},
 			{Filter{Source: "198.51.100.8"}, "[]"},
 			{Filter{Source: "10.0.0.0/24"}, "[worm]"},
+			{Filter{Source: "10.0.0.1-254"}, "[worm]"},
 			{Filter{Target: "10.0.0.8"}, "[rumour shell]"},
 			{Filter{Target: "10.0.0.80"}, "[worm]"},
 			{Filter{Target: "10.0.1.0/24"}, "[worm]"},

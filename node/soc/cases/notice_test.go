@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/plan"
 )
@@ -211,4 +212,22 @@ func TestAnExerciseMarksTheAttackingTeamAndEndsWithASummary(t *testing.T) {
 		is(t, "攻防演习：送达 5 家，确认 0 家，完成全部任务 0 家，收到反馈 0 条。发现攻击队告警 2 组，涉及目标 1 个。\n"+
 			"组织能力：良好\n监测预警：良好\n联动防护：良好\n人员技术能力：良好", above.view(n).Summary)
 	})
+}
+
+func TestTypedValuesAreStoredAsEarlierReleasesReadThem(t *testing.T) {
+	now := time.Date(2027, 1, 1, 20, 0, 0, 0, time.UTC)
+	for _, c := range []struct{ key, typed, want string }{
+		{"until", "2027年1月5日", "2027-01-05"},
+		{"until", "3天", "2027-01-05 04:00"},
+		{attrGiven, "2027/1/2 3：54", "2027-01-02 03:54"},
+		{"month", "2027年1月", "2027-01"},
+	} {
+		if got, ok := normalizeAttr(&plan.Plan{Zone: chinatime.Zone()}, c.key, c.typed, now); !ok || got != c.want {
+			t.Errorf("%s=%s is stored as %q (valid: %v), want %q", c.key, c.typed, got, ok, c.want)
+		}
+	}
+	const want = "203.0.113.1 203.0.113.2/31"
+	if got, err := normalizeAttackers("203.0.113.1～3"); err != nil || got != want {
+		t.Errorf("the attackers are stored as %q, %v, want %q", got, err, want)
+	}
 }

@@ -116,7 +116,7 @@ func (c *caseState) translateEntry(entry Entry) *Entry {
 	entry.Attrs = maps.Clone(entry.Attrs)
 	for key, value := range entry.Attrs {
 		zh := localizeValue(c.plan, key, value).ZH
-		if stored, err := normalizeAttrs(c.plan, map[string]string{key: zh}); err == nil && stored[key] == value {
+		if stored, err := normalizeAttrs(c.plan, map[string]string{key: zh}, c.now); err == nil && stored[key] == value {
 			entry.Attrs[key] = zh
 		}
 	}

@@ -178,7 +178,7 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 	// and a warning's colour. The class is then stored among the facts, and the colour separately.
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
 	maps.Copy(attrs, in.Facts)
-	facts, err := normalizeAttrs(edition.Plan, attrs)
+	facts, err := normalizeAttrs(edition.Plan, attrs, h.Opened)
 	if err != nil {
 		return nil, err
 	}

@@ -7,8 +7,9 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"unicode"
 
+	"fengsui/analyze/document/uservalue"
+	"fengsui/internal/netrange"
 	"fengsui/node/soc/plan"
 )
 
@@ -22,17 +23,12 @@ const (
 const attackersMax = 200 // maximum number of addresses and networks of an attacking team
 
 func parseNetworks(text string) (list []netip.Prefix, err error) {
-	for word := range strings.FieldsFuncSeq(text, func(r rune) bool {
-		return unicode.IsSpace(r) || strings.ContainsRune(",;，；、", r)
-	}) {
-		network, err := netip.ParsePrefix(word)
-		if a, errAddr := netip.ParseAddr(word); errAddr == nil {
-			network, err = a.Unmap().Prefix(a.Unmap().BitLen())
-		}
-		if err != nil || len(list) == attackersMax {
+	for _, word := range uservalue.SplitNetworks(text) {
+		network, err := uservalue.ParseNetwork(word)
+		list = append(list, network.Prefixes()...)
+		if err != nil || len(list) > attackersMax {
 			return nil, invalidf("%.60q is no address or network, or one more than %d", word, attackersMax)
 		}
-		list = append(list, network.Masked())
 	}
 	return list, nil
 }
@@ -183,4 +179,14 @@ func (c *caseState) summaryOffer(who Caller) *Offer {
 		text += "\n" + heading + "："
 	}
 	return c.offer(who, Entry{What: Summarised, Text: text})
+}
+
+// normalizeAttackers returns the networks of an attacking team in the spelling that sites of every release read.
+func normalizeAttackers(text string) (string, error) {
+	networks, err := parseNetworks(text)
+	var words []string
+	for _, network := range networks {
+		words = append(words, netrange.Format(network))
+	}
+	return strings.Join(words, " "), err
 }

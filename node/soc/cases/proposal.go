@@ -28,7 +28,7 @@ import (
 type ProposalRequest struct {
 	Groups  []string      `json:"groups" minItems:"1" maxItems:"50" doc:"IDs of alert groups"`
 	Site    identity.Site `json:"site,omitempty" maxLength:"12" doc:"default: this one"`
-	Address string        `json:"address,omitempty" maxLength:"64" doc:"the host that it is mainly about"`
+	Address string        `json:"address,omitempty" format:"host" maxLength:"64" doc:"the host that it is mainly about"`
 }
 
 // Proposal is what the evidence suggests for a new incident. [Engine.Open] uses it for the values that a request omits.

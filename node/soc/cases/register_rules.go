@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,7 +14,9 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
 	"fengsui/node/soc/plan"
 )
 
@@ -25,15 +26,6 @@ import (
 
 // attrApproves is the attribute by which a record approves the record that it replaces.
 const attrApproves = "approves"
-
-// ParseNetwork reads the value of an address column.
-func ParseNetwork(text string) (netip.Prefix, bool) {
-	if a, err := netip.ParseAddr(text); err == nil {
-		return netip.PrefixFrom(a.Unmap(), a.Unmap().BitLen()), a.Zone() == ""
-	}
-	p, err := netip.ParsePrefix(text)
-	return p.Masked(), err == nil
-}
 
 func parseNumber(text string) (float64, bool) {
 	n, err := strconv.ParseFloat(text, 64)
@@ -186,14 +178,11 @@ func (c *caseState) storeColumn(column plan.Column, record *event) error {
 			return invalidf("%s takes one of [%s], not %.60q", name, strings.Join(column.Values, ", "), v)
 		}
 	case plan.ColumnAddress:
-		network, ok := ParseNetwork(strings.ReplaceAll(usertext.Fold(v), "。", "."))
-		if !ok {
+		network, err := uservalue.ParsePrefix(v)
+		if err != nil {
 			return invalidf("%s takes an address or a network, not %.60q", name, v)
 		}
-		v = network.String()
-		if network.IsSingleIP() {
-			v = network.Addr().String()
-		}
+		v = netrange.Format(network.Masked())
 	case plan.ColumnUnit:
 		// If the directory has no units at all, any text is accepted. findUnit then returns it as both name and ID.
 		units := c.directory.Units(c.localSite)

@@ -69,7 +69,7 @@ type OpenRequest struct {
 	// this site.
 	Site    identity.Site `json:"site,omitempty" maxLength:"12" doc:"whose case it is: this site or one below; default: that of the alerts, or this one"`
 	Unit    string        `json:"unit,omitempty" maxLength:"100" doc:"ID or name; default: the owner of the address"`
-	Address string        `json:"address,omitempty" maxLength:"64" doc:"of the asset concerned; default: the target of the alerts"`
+	Address string        `json:"address,omitempty" format:"host" maxLength:"64" doc:"of the asset concerned; default: the alerts' target"`
 	// Source is how the matter was found: through alerts ("alert"), by manual entry ("hand"), from a site above
 	// ("above"), from a report by a unit, the public or another department, as a vulnerability ("weakness"), or in an
 	// inspection ("check").
@@ -89,8 +89,8 @@ type OpenRequest struct {
 	// Mode, From and Until apply to a case of KindPeriod. Mode is the type of period, and From and Until are its first
 	// and last days.
 	Mode  string    `json:"mode,omitempty" maxLength:"64" doc:"of a period: key_period (default), exercise, special_check, or another of the plan"` //nolint:lll // a tag cannot be wrapped
-	From  time.Time `json:"from,omitzero" doc:"first day of a period"`
-	Until time.Time `json:"until,omitzero" doc:"its last day"`
+	From  time.Time `json:"from,omitzero" format:"future-time" doc:"first day of a period"`
+	Until time.Time `json:"until,omitzero" format:"future-time" doc:"its last day"`
 	// Tasks lists tasks in addition to those that the plan prescribes.
 	Tasks []string `json:"tasks,omitempty" maxItems:"50" doc:"what is to be done, beyond what the plan says"`
 	// Fields holds values for the form with which a warning or a ticket is sent. A ticket is sent at once if its form
@@ -167,9 +167,9 @@ type Filter struct {
 	// Level selects cases by the rank of their level, where 1 is the most severe. 0 selects all levels.
 	Level int `query:"level" minimum:"0" maximum:"16" doc:"by its rank: 1 is the gravest"`
 	// Source is the address or network of an attacker. Only staff may use Source, Target and Asset.
-	Source string `query:"source" maxLength:"64" doc:"address or network of an attacker; this and the next two are for staff"`
+	Source string `query:"source" format:"address-range" maxLength:"64" doc:"of an attacker; this and the next two are for staff"`
 	// Target is the address or network of a victim, or of the case's own asset.
-	Target string `query:"target" maxLength:"64" doc:"likewise of a victim, or of the case itself"`
+	Target string `query:"target" format:"address-range" maxLength:"64" doc:"likewise of a victim, or of the case itself"`
 	// Asset is searched for in the names of assets.
 	Asset string `query:"asset" maxLength:"200" doc:"in the name of an asset"`
 }

@@ -1,15 +1,15 @@
 package directory
 
 import (
-	"encoding/binary"
 	"fmt"
-	"net"
 	"net/netip"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/lazyregexp"
+	"fengsui/internal/netrange"
 )
 
 // The functions in this file normalize hand-written table cells where the meaning is unambiguous. Other text is left
@@ -101,60 +101,44 @@ func normalizeAddress(text string) string {
 	text = normalizeIPText(text)
 	if strings.Contains(text, "/") {
 		// The text names a host if the prefix covers one address, or if any of its host bits is set.
-		if p, err := netip.ParsePrefix(normalizeNetwork(text)); err == nil && (p.IsSingleIP() || p != p.Masked()) {
+		if p, err := uservalue.ParsePrefix(text); err == nil && (p.IsSingleIP() || p != p.Masked()) {
 			return p.Addr().String()
 		}
 	}
 	return text
 }
 
-// normalizeNetwork converts other notations of an IPv4 network to CIDR notation. It accepts a dotted mask, a wildcard
-// such as 10.1.2.*, and a range of addresses. The range must cover exactly one network, or all the hosts of a /24 or
-// wider network.
-func normalizeNetwork(text string) string {
-	text = normalizeIPText(text)
-	// Each trailing * stands for one byte of the address.
-	stars := strings.Count(text, "*")
-	if stars > 0 && stars < 4 && strings.HasSuffix(text, strings.Repeat(".*", stars)) {
-		return fmt.Sprintf("%s/%d", strings.ReplaceAll(text, "*", "0"), 32-8*stars)
+// expandNetwork returns the CIDR networks of a network or a range, and any other text as it is. An address alone stays
+// too, and is then refused, because its mask has probably been left out.
+func expandNetwork(text string) []string {
+	cleaned := normalizeIPText(text)
+	network, err := uservalue.ParseNetwork(cleaned)
+	if err != nil || netrange.Parse(cleaned).IsValid() {
+		return []string{cleaned}
 	}
-	// The text is now an address, a separator, and either a dotted mask or the end of a range.
-	separatorAt := strings.IndexAny(text, "/ -~")
-	if separatorAt < 0 {
-		return text
+	var list []string
+	for _, p := range widenHostRange(network).Prefixes() {
+		list = append(list, p.String())
 	}
-	address, err1 := netip.ParseAddr(text[:separatorAt])
-	afterSeparator := text[separatorAt+1:]
-	isRange := text[separatorAt] == '-' || text[separatorAt] == '~'
-	// In a short range such as 10.1.2.0-255, the end shares the first three bytes of the start.
-	if isRange && !strings.Contains(afterSeparator, ".") {
-		afterSeparator = text[:strings.LastIndexByte(text[:separatorAt], '.')+1] + afterSeparator
+	return list
+}
+
+// widenHostRange converts the range of all hosts of a /24 or wider network, such as .1 to .254, to that network.
+func widenHostRange(hosts uservalue.Network) uservalue.Network {
+	if !hosts.First().Is4() {
+		return hosts
 	}
-	maskOrEnd, err2 := netip.ParseAddr(afterSeparator)
-	if err1 != nil || err2 != nil || !address.Is4() || !maskOrEnd.Is4() {
-		return text
+	first := hosts.First().As4()
+	last := hosts.Last().As4()
+	if first[3] > 1 || last[3] < 254 {
+		return hosts
 	}
-	mask := net.IPMask(maskOrEnd.AsSlice())
-	if isRange {
-		// Derive the mask from the two ends of the range.
-		from := binary.BigEndian.Uint32(address.AsSlice())
-		to := binary.BigEndian.Uint32(maskOrEnd.AsSlice())
-		// Widen a range of hosts, such as .1 to .254, to the whole network.
-		if from&0xff <= 1 && to&0xff >= 254 {
-			from, to = from&^0xff, to|0xff
-		}
-		// The bits in which the two ends differ are the host bits, which must be zero in the first address.
-		hostBits := from ^ to
-		if from&hostBits != 0 {
-			return text
-		}
-		binary.BigEndian.PutUint32(mask, ^hostBits)
+	first[3] = 0
+	last[3] = 255
+	if whole := uservalue.NewRange(netip.AddrFrom4(first), netip.AddrFrom4(last)); whole.Prefix().IsValid() {
+		return whole
 	}
-	// Size returns 0 for an invalid mask, whose one bits are not contiguous.
-	if bits, _ := mask.Size(); bits > 0 {
-		return netip.PrefixFrom(address, bits).String()
-	}
-	return text
+	return hosts
 }
 
 var (

@@ -83,6 +83,8 @@ type format struct {
 	normalize func(cell string) string
 	parse     func(refs *references, text string) string           // returns the stored form, or "" for invalid text
 	display   func(refs *references, value string, zh bool) string // the reverse of parse; nil shows the stored form
+	// expand, if set, returns the items that one item of a list stands for.
+	expand func(text string) []string
 }
 
 // references holds everything that entries may refer to: other entries (in View), the roles of the emergency plan, and
@@ -112,6 +114,13 @@ func (c column) values() []string {
 
 // set validates texts and stores their parsed values in the field.
 func (c column) set(refs *references, texts []string) *Fault {
+	if c.expand != nil && len(texts) <= maxListValues {
+		var expanded []string
+		for _, text := range texts {
+			expanded = append(expanded, c.expand(text)...)
+		}
+		texts = expanded
+	}
 	var values []string
 	for _, text := range texts {
 		value := strings.TrimSpace(text)
@@ -293,7 +302,8 @@ var (
 
 	network = format{
 		expected:  "a network like 10.20.0.0/16",
-		normalize: normalizeNetwork,
+		expand:    expandNetwork,
+		normalize: normalizeIPText,
 		parse: func(_ *references, text string) string {
 			if p, err := netip.ParsePrefix(text); err == nil {
 				return p.Masked().String()

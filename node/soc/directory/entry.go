@@ -45,7 +45,7 @@ type Person struct {
 	// Deputy is the ID of the person who is called if this one does not answer, and who acts during an absence.
 	Deputy string `json:"deputy,omitempty" doc:"is called when the person does not answer, and acts while the person is away"`
 	// AwayUntil is the time at which an absent person returns.
-	AwayUntil time.Time `json:"back,omitzero" doc:"away until then"`
+	AwayUntil time.Time `json:"back,omitzero" format:"future-time" doc:"away until then"`
 }
 
 // Values of Person.FiledRole: the role in which a person is registered with the sites above.
@@ -60,7 +60,7 @@ type Asset struct {
 	docstore.Head
 	Name   string `json:"name"`
 	Type   string `json:"type" required:"false"`
-	IP     string `json:"ip"`
+	IP     string `json:"ip" format:"host"`
 	System string `json:"system" required:"false" doc:"the business system"`
 	// Place is the location where the asset is deployed.
 	Place string `json:"place" required:"false"`

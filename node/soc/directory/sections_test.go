@@ -57,7 +57,7 @@ func TestASecondColumnCompletesTheFirst(t *testing.T) {
 	sure(b.Persons.Import(t.Context(), phones, false))
 	same(t, stored(b.Persons, "phone"), " | 13800138005")
 	networks := csv("名称,网段,子网掩码", "教育局,10.7.8.0,255.255.255.0", "卫健局,10.7.10.0,23", "甲局,10.7.3.1-10.7.3.254,",
-		"乙局,10.7.4.1~254,", "丙局,10.7.5.1-100,")
+		"乙局,10.7.4.1~254,", "丙局,10.7.5.100-1,")
 	same(t, outcome(b.Units.Import(t.Context(), networks, false)), "2 2 0, 6 networks malformed")
 	same(t, stored(b.Units, "networks"), "10.7.10.0/23 | 10.7.3.0/24 | 10.7.4.0/24 | 10.7.8.0/24")
 }

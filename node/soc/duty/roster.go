@@ -36,7 +36,7 @@ const (
 // Roster is a duty schedule. It applies from the date From until a later roster begins.
 type Roster struct {
 	docstore.Head
-	From   string  `json:"from" format:"date"`
+	From   string  `json:"from" format:"date-only"`
 	Shifts []Shift `json:"shifts" minItems:"1" maxItems:"6"`
 }
 
@@ -44,7 +44,7 @@ type Roster struct {
 // day is a Watch.
 type Shift struct {
 	Name        string       `json:"name" minLength:"1" maxLength:"32"`
-	Start       string       `json:"start" doc:"08:00, Beijing time"`
+	Start       string       `json:"start" format:"clock" doc:"08:00, Beijing time"`
 	Assignments []Assignment `json:"turns" maxItems:"4" doc:"the posts that must be filled"`
 }
 
@@ -58,7 +58,7 @@ type Assignment struct {
 // Swap assigns one post of one watch to another person. Start may be any time within the watch. An empty Person leaves
 // the post vacant.
 type Swap struct {
-	Start  time.Time `json:"start" doc:"any moment of the watch"`
+	Start  time.Time `json:"start" format:"future-time" doc:"any moment of the watch"`
 	Post   string    `json:"post" enum:"leader,officer,analyst,backup"`
 	Person string    `json:"person,omitempty" maxLength:"64" doc:"none: the post is open"`
 }

@@ -23,15 +23,15 @@ type Rules struct {
 	// inbox always receives the message too. Messages that are not urgent are held back from QuietFrom to QuietUntil,
 	// which are times of day in Beijing time. If the two are equal, there are no quiet hours.
 	ChannelKinds map[string][]string `json:"ways" doc:"for each kind of message, the kinds of channels besides the inbox: at least one"`
-	QuietFrom    string              `json:"quiet_from" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
-	QuietUntil   string              `json:"quiet_until"`
+	QuietFrom    string              `json:"quiet_from" format:"clock" doc:"22:00, Beijing time; the same as quiet_until: no quiet hours"`
+	QuietUntil   string              `json:"quiet_until" format:"clock"`
 	// Wait is the number of minutes that a recipient has to confirm an urgent notice, before the next recipient is
 	// contacted. NonUrgentWait is the same for other notices.
-	Wait          int `json:"wait_minutes" minimum:"1" maximum:"120" doc:"for a confirmation of what is urgent, before the next is called"`
-	NonUrgentWait int `json:"patience_minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
+	Wait          int `json:"wait_minutes" format:"minutes" minimum:"1" maximum:"120" doc:"until an unconfirmed urgent call moves on"`
+	NonUrgentWait int `json:"patience_minutes" format:"minutes" minimum:"1" maximum:"1440" doc:"the same for all else"`
 	// EscalateMinutes is the time that each tier of sites below has to take responsibility for a critical alert. If no
 	// tier does so in time, this site is notified.
-	EscalateMinutes int `json:"climb_minutes" minimum:"1" maximum:"1440" doc:"that each tier below has to take a critical alert, before this one is called"`
+	EscalateMinutes int `json:"climb_minutes" format:"minutes" minimum:"1" maximum:"1440" doc:"for each tier to take a critical alert"`
 	// IndividualAlertsMax is the number of alerts of one level that are sent individually in ten minutes. The rest are
 	// combined into one message.
 	IndividualAlertsMax int `json:"cap" minimum:"1" maximum:"100" doc:"alerts of a level that are told one by one in ten minutes; the rest is one message"` //nolint:lll // a tag cannot be wrapped

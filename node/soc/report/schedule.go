@@ -37,7 +37,7 @@ func ScheduleKinds() []string {
 type ScheduleRequest struct {
 	Every string `json:"every" enum:"day,week,month,half,year"`
 	Day   int    `json:"day,omitempty" doc:"of the next period: 1 (Monday) to 7 for a week, else 1 to 28; default: 1"`
-	Time  string `json:"time,omitempty" maxLength:"5" doc:"Beijing time; default: 08:00"`
+	Time  string `json:"time,omitempty" format:"clock" maxLength:"5" doc:"Beijing time; default: 08:00"`
 	Unit  string `json:"unit,omitempty" maxLength:"100" doc:"ID or name of the one unit to report on; default: all"`
 }
 

@@ -173,7 +173,7 @@ type IndicatorChange struct {
 	AtMost  *float64 `json:"at_most,omitempty"`
 	Percent bool     `json:"percent,omitempty" doc:"of the site's own, with its target: it is a share from 0 to 100"`
 	Value   *float64 `json:"value,omitempty" doc:"of the site's own, in the period"`
-	Period  string   `json:"period,omitempty" maxLength:"30" doc:"default: this year"`
+	Period  string   `json:"period,omitempty" format:"period" maxLength:"30" doc:"default: this year"`
 	Remove  bool     `json:"remove,omitempty" doc:"removes the site's own, or restores the default target of a computed one"`
 }
 

@@ -34,17 +34,17 @@ type Decision struct {
 	// source and target together ("pair"), for this source ("source"), or for this target ("target").
 	Suppress string `json:"suppress,omitempty" enum:"pair,source,target" doc:"false: also silence the rule at the group's site, for both its ends or for one"`
 	// Hours is the duration of a block or a suppression. The defaults are BlockHours and SuppressHours.
-	Hours int `json:"hours,omitempty" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
+	Hours int `json:"hours,omitempty" format:"hours" minimum:"1" maximum:"2160" doc:"how long a block (24) or a suppression (720) lasts"`
 	// Override applies the decision even to groups that someone else has taken or closed.
 	Override bool `json:"over,omitempty" doc:"also where somebody else has the group, or has ended it"`
 	// Address is the source or target address to block or isolate. It defaults to the attacker for Block and the victim
 	// for Isolate.
-	Address string `json:"address,omitempty" maxLength:"64" doc:"block, isolate: this end of the groups; without it, the attacker or the victim"`
+	Address string `json:"address,omitempty" format:"address" maxLength:"64" doc:"to block or isolate; default: the attacker or the victim"`
 	// Confirm lists the relays and the site's own addresses that the user agrees to block or isolate. A request for
 	// another such address is refused with the code "confirm". A relay is a proxy, load balancer or DNS forwarder, so
 	// blocking it cuts off every host behind it.
 	//nolint:lll // a tag cannot be wrapped
-	Confirm []string `json:"confirm,omitempty" maxItems:"500" doc:"block, isolate: the relays and the site's own addresses that may be dropped; any other is refused with the code confirm"`
+	Confirm []string `json:"confirm,omitempty" format:"address" maxItems:"500" doc:"relays and own addresses that may be blocked or isolated"`
 	// Sender is set if MarkFalsePositive retracts a sender of logs. The mark then says nothing about other senders.
 	Sender string `json:"-"`
 }

@@ -26,7 +26,7 @@ const maxPreviewedRules = 5
 // FalseAlarmQuery asks what would follow from calling some groups false alarms.
 type FalseAlarmQuery struct {
 	Groups []ID `json:"groups" minItems:"1" maxItems:"500"`
-	Days   int  `json:"days,omitempty" minimum:"1" maximum:"30" doc:"how far back alerts are counted; without it, 7"`
+	Days   int  `json:"days,omitempty" format:"days" minimum:"1" maximum:"30" doc:"how far back alerts are counted; without it, 7"`
 }
 
 // MatchImpact describes the groups that match the selected ones in one way.

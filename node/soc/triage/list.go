@@ -71,8 +71,8 @@ type Filter struct {
 	Bucket    string   `query:"bucket" maxLength:"1024" doc:"only the groups of this bucket, by its id"`
 
 	MinCount uint64 `query:"min_count" doc:"only groups of at least so many matches"`
-	Source   string `query:"source" maxLength:"64" doc:"address or network of the source"`
-	Target   string `query:"target" maxLength:"64" doc:"likewise of the target"`
+	Source   string `query:"source" format:"address-range" maxLength:"64" doc:"address or network of the source"`
+	Target   string `query:"target" format:"address-range" maxLength:"64" doc:"likewise of the target"`
 	System   string `query:"system" maxLength:"256" doc:"the business system concerned, as the directory has it now; - for none"`
 
 	RoundBars bool `query:"round_bars" doc:"bars of a round length, such as 30 minutes, cut at round times in Beijing"`

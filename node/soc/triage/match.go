@@ -10,7 +10,7 @@ import (
 	"time"
 	"unicode/utf8"
 
-	"fengsui/internal/netrange"
+	"fengsui/analyze/document/uservalue"
 )
 
 // matcher applies a filter to groups of alerts, and counts facets as it goes. A facet is a field, such as the level,
@@ -23,8 +23,8 @@ type matcher struct {
 	// inBucket reports whether a group belongs to the one rule, attacker, victim or asset that the filter's Bucket
 	// names. It is nil if the filter has no Bucket.
 	inBucket func(*Group) bool
-	source   netip.Prefix // zero: any
-	target   netip.Prefix
+	source   uservalue.Network // zero: any
+	target   uservalue.Network
 	facets   *facets
 	text     []byte // the searchable text of a group; reused for each group
 }
@@ -45,17 +45,17 @@ func newMatcher(user Person, f *Filter) (m *matcher, err error) {
 	return m, err
 }
 
-// parseNetwork parses an address or a network. It returns the zero prefix for "".
-func parseNetwork(name, text string) (netip.Prefix, error) {
-	network := netrange.ParseUnmapped(text)
-	if !network.IsValid() && text != "" {
+// parseNetwork reads the named field of a filter. It returns the zero network for "".
+func parseNetwork(name, text string) (uservalue.Network, error) {
+	network, err := uservalue.ParseNetwork(text)
+	if err != nil && text != "" {
 		return network, fmt.Errorf("%w: %s: %q is not an address or network", ErrInvalid, name, text)
 	}
 	return network, nil
 }
 
 // inNetwork reports whether address is in network. The zero network matches every address.
-func inNetwork(network netip.Prefix, address string) bool {
+func inNetwork(network uservalue.Network, address string) bool {
 	if !network.IsValid() {
 		return true
 	}

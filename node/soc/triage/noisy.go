@@ -34,7 +34,7 @@ const (
 // NoisyQuery selects the alerts among which the noisiest rules are found.
 type NoisyQuery struct {
 	Scope Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
-	Days  int   `query:"days" default:"7" minimum:"1" maximum:"30"`
+	Days  int   `query:"days" format:"days" default:"7" minimum:"1" maximum:"30"`
 	Limit int   `query:"limit" default:"20" minimum:"1" maximum:"200"`
 }
 

@@ -4,10 +4,11 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 	"strconv"
 	"time"
+
+	"fengsui/analyze/document/uservalue"
 )
 
 // maxScanTime limits the search of the days that are beyond the limit of groups.
@@ -19,7 +20,7 @@ type Selection struct {
 	Scope          Scope
 	Sites, Rules   []string
 	MaxLevel       int // the least severe level
-	Source, Target netip.Prefix
+	Source, Target uservalue.Network
 }
 
 // groupFilter selects the groups that a caller needs from a period that has too many to hold them all.

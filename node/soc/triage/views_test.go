@@ -74,6 +74,7 @@ func TestThreatsAreFilteredByTypeCountSourceTargetAndPath(t *testing.T) {
 			{Filter{Source: "::ffff:" + intruder}, "[exploit shell]"},
 			{Filter{Target: intruder}, "[]"},
 			{Filter{Source: "10.0.0.0/16", Target: "10.0.2.0/24"}, "[psexec]"},
+			{Filter{Source: "１０.0.*.*", Target: "10.0.2.1-254"}, "[psexec]"},
 			{Filter{Attack: must(o.Attacks(t.Context(), chen, Filter{})).Attacks[0].ID}, "[exploit psexec shell smb]"},
 		} {
 			if got := o.messages(t, c.Filter); got != c.want {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"golang.org/x/text/width"
+
+	"fengsui/analyze/document/uservalue"
 )
 
 // termMatcher reports whether a group of alerts matches one search term. text holds the group's text fields in lower
@@ -22,7 +24,7 @@ func parseTerms(filter string) (matchers []termMatcher) {
 			matchers = append(matchers, addressMatcher(a))
 		} else if endpoint, err := netip.ParseAddrPort(plain); err == nil {
 			matchers = append(matchers, endpointMatcher(endpoint))
-		} else if network, err := netip.ParsePrefix(plain); err == nil {
+		} else if network, err := uservalue.ParseNetwork(plain); err == nil {
 			matchers = append(matchers, networkMatcher(network))
 		} else {
 			part := []byte(typed)
@@ -51,7 +53,7 @@ func endpointMatcher(endpoint netip.AddrPort) termMatcher {
 	}
 }
 
-func networkMatcher(network netip.Prefix) termMatcher {
+func networkMatcher(network uservalue.Network) termMatcher {
 	written := []byte(network.String())
 	has := func(host string) bool {
 		a, err := netip.ParseAddr(host)

@@ -2,12 +2,11 @@ package unitalerts
 
 import (
 	"bytes"
-	"net/netip"
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/cascade/journal"
-	"fengsui/internal/netrange"
 )
 
 // search is a list of terms that must all match an entry, which is the summary of one alert. A search must be used by
@@ -20,10 +19,10 @@ type search struct {
 // term is one word of a search. It matches an alert whose English or Chinese message contains the word. Depending on
 // the word's form, it also matches the alert's addresses or its ID.
 type term struct {
-	text        string       // in lower case
-	network     netip.Prefix // valid if the word is an address or a network
-	addressPart []byte       // set if the word may be a part of an address
-	id          *journal.ID  // set if the word is an alert's ID
+	text        string            // in lower case
+	network     uservalue.Network // valid if the word is an address or a network
+	addressPart []byte            // set if the word may be a part of an address
+	id          *journal.ID       // set if the word is an alert's ID
 }
 
 func parseSearch(text string) *search {
@@ -38,7 +37,7 @@ func parseTerm(word string) term {
 	t := term{text: word}
 	// A Chinese input method may type the digits and dots of an address in full width, so convert them to ASCII.
 	word = strings.ReplaceAll(usertext.Fold(word), "。", ".")
-	if network := netrange.ParseUnmapped(word); network.IsValid() {
+	if network, err := uservalue.ParseNetwork(word); err == nil {
 		t.network = network
 	} else if id, err := journal.ParseID(word); err == nil {
 		t.id = &id

@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"fengsui/analyze/business"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/cascade/proof/bag"
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
@@ -148,6 +149,7 @@ func businessListCommand() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			days := f.Int("days", 7, "")
+			f.SetKind(uservalue.Days, "days")
 			c, err := f.ParseAndDial(args, 0, 0, "")
 			if err != nil {
 				return err
@@ -177,6 +179,7 @@ func businessShowCommand() command.Command {
 			f := command.NewFlags(e).ForNode()
 			site := f.String("site", "", "")
 			days := f.Int("days", 7, "")
+			f.SetKind(uservalue.Days, "days")
 			c, err := f.ParseAndDial(args, 1, 1, "a system")
 			if err != nil {
 				return err
@@ -219,6 +222,7 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 			} {
 				f.StringVar(field, name, "", "")
 			}
+			f.SetKind(uservalue.Address, "address")
 			f.Alias("reason", "why")
 			f.BoolVar(&request.Unmasked, "clear", false, "")
 			last := f.Duration("last", 7*24*time.Hour, "")

@@ -10,7 +10,7 @@ import (
 // BusinessSystemsInput is the input of [BusinessSystems].
 type BusinessSystemsInput struct {
 	// Days is the number of days to cover, including today.
-	Days int `query:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
+	Days int `query:"days" format:"days" default:"7" minimum:"1" maximum:"31" doc:"today among them"`
 }
 
 // BusinessGraphInput is the input of [BusinessGraph].

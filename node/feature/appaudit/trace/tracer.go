@@ -47,7 +47,7 @@ type Query struct {
 	Alert   string `json:"alert,omitempty" maxLength:"32"`
 	System  string `json:"system,omitempty" maxLength:"48"`
 	Account string `json:"account,omitempty" maxLength:"96"`
-	Address string `json:"address,omitempty" maxLength:"45"`
+	Address string `json:"address,omitempty" format:"address" maxLength:"45"`
 	// Clue is a value from a leaked record, such as an identity number. It selects the events that contain it.
 	Clue string `json:"clue,omitempty" maxLength:"200" doc:"a value of a record that has leaked, such as an identity number"`
 	// Since defaults to a week before Until.

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"fengsui/analyze/asset"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/feature/assets"
@@ -162,20 +163,21 @@ rate is probes per second.
 			f.StringVar(&p.Reference, "reference", "", "the written authorisation")
 			f.StringVar(&p.GrantedBy, "by", "", "who has signed it")
 			f.StringVar(&p.Hours, "hours", "", "of the day")
+			f.SetKind(uservalue.ClockRange, "hours")
 			f.IntVar(&p.Rate, "rate", 0, "probes a second")
 			f.Var((*command.List)(&p.Exclude), "exclude", "what is never probed")
-			until := f.String("until", "", "its last day")
+			f.SetKind(uservalue.Hosts, "exclude")
+			until := f.Time("until", uservalue.Expiry, "its last day")
 			purposes := f.String("for", scanpermit.Inventory, "purposes")
 			// --purpose and --for are two names for the same flag.
 			f.Alias("purpose", "for")
 			return func(ctx context.Context, c *api.Client) error {
 				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
-				lastDay, err := time.ParseInLocation(time.DateOnly,
-					cmp.Or(*until, beijing.Format(time.Now().AddDate(0, 0, 30), time.DateOnly)), chinatime.Zone())
-				if err != nil {
-					return command.Usagef("--until %q is not a date like 2027-06-30", *until)
+				year, month, day := time.Now().In(chinatime.Zone()).Date()
+				p.Until = cmp.Or(*until, time.Date(year, month, day+31, 0, 0, 0, 0, chinatime.Zone()))
+				if beijing.Format(p.Until, time.TimeOnly) == "00:00:00" { // lists show the last day, not the one after it
+					p.Until = p.Until.Add(-time.Second)
 				}
-				p.Until = lastDay.AddDate(0, 0, 1).Add(-time.Second)
 				p.Targets = f.Args
 				p.Purposes = strings.Split(*purposes, ",")
 				saved, err := Authorise.Call(ctx, c, api.BodyOf(p))
@@ -217,6 +219,7 @@ another round of the same scan.
     fengsui asset scan 10.106.8.0/24 --ports common,8000-8100 --every 168`, func(f *command.Flags) command.Action {
 			ports := f.String("ports", string(asset.CommonPorts), "TCP ports")
 			every := f.Int("every", 0, "hours between rounds")
+			f.SetKind(uservalue.Hours, "every")
 			nmap := f.Bool("nmap", false, "through nmap")
 			wait := f.Bool("wait", false, "until the round has ended")
 			return func(ctx context.Context, c *api.Client) error {

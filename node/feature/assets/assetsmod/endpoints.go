@@ -20,7 +20,7 @@ var Inventory = api.Endpoint[assets.Filter, assets.Listing]{
 
 // AddressProfileInput is the input of [AddressProfile].
 type AddressProfileInput struct {
-	IP    string       `path:"ip" maxLength:"64"`
+	IP    string       `path:"ip" format:"address" maxLength:"64"`
 	Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 }
 
@@ -44,7 +44,7 @@ var Claim = api.Endpoint[api.Body[directory.Asset], *directory.Asset]{
 
 // ForgetMachineInput is the input of [ForgetMachine].
 type ForgetMachineInput struct {
-	IP string `path:"ip" maxLength:"64"`
+	IP string `path:"ip" format:"address" maxLength:"64"`
 }
 
 // ForgetMachine removes a machine until it is found again. Audited makes the router write an audit entry. The other

@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/hostmap"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -23,7 +24,7 @@ const (
 
 // HostLinksInput is the input of [HostLinks].
 type HostLinksInput struct {
-	Host string    `query:"host" required:"true" maxLength:"256" doc:"an address or a name"`
+	Host string    `query:"host" format:"host" required:"true" maxLength:"256" doc:"an address or a name"`
 	At   time.Time `query:"at" doc:"the host that had the address at this time; now without it"`
 }
 
@@ -112,13 +113,9 @@ func assetLinksCommand() command.Command {
 		`--at selects the host that had the address at an earlier time, such as 36h or 2026-03-12T08:00:00+08:00.
 
     fengsui asset links 10.106.8.77`, func(f *command.Flags) command.Action {
-			atText := f.String("at", "", "an earlier time")
+			at := f.Time("at", uservalue.PastTime, "an earlier time")
 			return func(ctx context.Context, c *api.Client) error {
-				at, err := command.ParseTime(*atText)
-				if err != nil {
-					return command.Usagef("--at: %v", err)
-				}
-				explanation, err := HostLinks.Call(ctx, c, HostLinksInput{Host: f.Args[0], At: at})
+				explanation, err := HostLinks.Call(ctx, c, HostLinksInput{Host: f.Args[0], At: *at})
 				return command.Present(f, explanation, err, assettext.For(f).HostLinks)
 			}
 		})

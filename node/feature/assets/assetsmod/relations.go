@@ -2,7 +2,9 @@ package assetsmod
 
 import (
 	"context"
+	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -39,15 +41,12 @@ do not count. The exit code is 1 when the search for flows was incomplete.
 
     fengsui asset relations --by unit --since 168h`, func(f *command.Flags) command.Action {
 			by := f.String("by", "zone", "zone or unit")
-			sinceText := f.String("since", "24h", "an age or a time")
+			since := time.Now().Add(-uservalue.Day)
+			f.TimeVar(&since, "since", uservalue.PastTime, "an age or a time")
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
 				if *by != "zone" && *by != "unit" {
 					return command.Usagef("--by %s: want zone or unit", *by)
-				}
-				since, err := command.ParseTime(*sinceText)
-				if err != nil {
-					return command.Usagef("--since: %v", err)
 				}
 				f.Rows("relations")
 				found, err := Relations.Call(ctx, c, assets.RelationsFilter{Site: identity.Site(*site), Since: since})

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/infra/gctune"
@@ -42,7 +43,9 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	reportPath := f.String("report", "", "")
 	host := f.String("host", "", "")
+	f.SetKind(uservalue.Host, "host")
 	home := f.String("home", "", "")
+	f.SetKind(uservalue.RuleNetworks, "home")
 	year := f.Int("year", 0, "")
 	zone := f.String("zone", "", "")
 	rulesPath := f.String("rules", "", "")

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/compromise"
@@ -135,6 +136,7 @@ that are evidence against a host that stays open. --lift also ends the isolation
 		func(f *command.Flags) command.Action {
 			var request ClosureRequest
 			f.Var((*command.List)(&request.Hosts), "host", "to mark as cleaned")
+			f.SetKind(uservalue.Hosts, "host")
 			noHosts := f.Bool("no-hosts", false, "mark no host as cleaned")
 			f.BoolVar(&request.KeepGroups, "keep-groups", false, "leave the alert groups open")
 			lift := f.Bool("lift", false, "also lift the isolation")

@@ -38,7 +38,7 @@ type ScopeInput struct {
 // AttackerInput names an attacker.
 type AttackerInput struct {
 	Scope   triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! after the code, that site alone"`
-	Address string       `path:"address" maxLength:"64"`
+	Address string       `path:"address" format:"host" maxLength:"64"`
 }
 
 // AccountInput names an account. The name is a query parameter, because it may contain a backslash.

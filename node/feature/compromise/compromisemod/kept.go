@@ -25,7 +25,7 @@ const (
 
 // CheckTarget names a host, an incident or both.
 type CheckTarget struct {
-	Host     string `json:"host,omitempty" maxLength:"256" doc:"its ID, address or name"`
+	Host     string `json:"host,omitempty" format:"host" maxLength:"256" doc:"its ID, address or name"`
 	Incident string `json:"incident,omitempty" maxLength:"100" doc:"its number"`
 }
 
@@ -37,7 +37,7 @@ type KeepRequest struct {
 
 // ChecksInput is the input of [KeptChecks].
 type ChecksInput struct {
-	Host     string `query:"host" maxLength:"256" doc:"only those attached to this host: its ID, address or name"`
+	Host     string `query:"host" format:"host" maxLength:"256" doc:"only those attached to this host: its ID, address or name"`
 	Incident string `query:"incident" maxLength:"100" doc:"only those attached to this incident"`
 }
 

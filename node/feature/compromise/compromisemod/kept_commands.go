@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/compromise/checkstore"
 	"fengsui/node/feature/compromise/filecheck"
@@ -19,6 +20,7 @@ import (
 func declareTarget(f *command.Flags) *CheckTarget {
 	target := &CheckTarget{}
 	f.StringVar(&target.Host, "host", "", "its ID, address or name")
+	f.SetKind(uservalue.Host, "host")
 	f.StringVar(&target.Incident, "incident", "", "its number")
 	return target
 }

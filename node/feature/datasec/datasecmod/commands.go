@@ -14,6 +14,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/dataclass"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/datasec"
 	"fengsui/node/infra/textextract"
@@ -43,6 +44,7 @@ The password is read from a file, or with - from standard input. A source of the
 			})
 			f.BoolVar(&s.TLS, "tls", false, "the database speaks TLS")
 			f.IntVar(&s.ScanIntervalDays, "days", 7, "between two searches")
+			f.SetKind(uservalue.Days, "days")
 			// A grade is a level of sensitivity, from 1 (public) to 4 (highly sensitive). Data above the ceiling raises
 			// an alert.
 			f.IntVar(&s.MaxGrade, "ceiling", 0, "the highest grade that may lie there")
@@ -179,6 +181,7 @@ func dataAlertsCommand() command.Command {
     fengsui data alerts --days 30`, func(f *command.Flags) command.Action {
 			scope := f.String("scope", "", "a site and all below it")
 			days := f.Int("days", 7, "how far back")
+			f.SetKind(uservalue.Days, "days")
 			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: *days})

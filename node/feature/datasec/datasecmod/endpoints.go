@@ -12,7 +12,7 @@ import (
 type DataPostureInput struct {
 	// Scope is a site code, and includes the sites below it unless it ends in "!".
 	Scope triage.Scope `query:"scope" pattern:"^[0-9]{6,12}!?$"`
-	Days  int          `query:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
+	Days  int          `query:"days" format:"days" default:"7" minimum:"1" maximum:"180" doc:"how far back alerts count"`
 }
 
 // DataPosture returns the data security summary of a scope, with the alerts of the given number of days.

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"os"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 )
@@ -17,12 +18,14 @@ type profileFlags struct {
 }
 
 func addProfileFlags(f *command.Flags) profileFlags {
-	return profileFlags{
+	flags := profileFlags{
 		env:      f.Env,
 		heapFile: f.String("heap-profile", "", "also write a heap profile of this node to this file"),
 		cpuFile:  f.String("cpu-profile", "", "also write a CPU profile of this node to this file"),
 		seconds:  f.Int("seconds", defaultProfileSeconds, "how long the CPU profile takes"),
 	}
+	f.SetKind(uservalue.Seconds, "seconds")
+	return flags
 }
 
 // saveProfiles takes the profiles that the flags ask for. site is the value of --site.

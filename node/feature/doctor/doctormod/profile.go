@@ -25,7 +25,7 @@ const (
 // RuntimeProfileRequest selects a profile of the node's process.
 type RuntimeProfileRequest struct {
 	Kind    string `json:"kind" enum:"heap,cpu"`
-	Seconds int    `json:"seconds,omitempty" minimum:"0" maximum:"60" doc:"how long a CPU profile takes; 0 means 10"`
+	Seconds int    `json:"seconds,omitempty" format:"seconds" minimum:"0" maximum:"60" doc:"how long a CPU profile takes; 0 means 10"`
 }
 
 // RuntimeProfile holds the names of functions and their costs, and nothing of the node's data.

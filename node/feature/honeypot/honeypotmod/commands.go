@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/honeypot"
 	"fengsui/node/infra/beijing"
@@ -30,6 +31,7 @@ func honeypotSetCommand() command.Command {
 			for _, name := range []string{"service", "listen", "on", "host", "ignore"} {
 				f.String(name, "", "of the honeypot")
 			}
+			f.SetKind(uservalue.Networks, "ignore")
 			f.Bool("off", false, "close its port")
 			return func(ctx context.Context, c *api.Client) error {
 				hp, err := findHoneypot(ctx, c, f.Args[0])

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/agent/baseline"
 	"fengsui/node/feature/hosts"
@@ -343,6 +344,7 @@ func isolateHost(f *command.Flags) hostAction {
 	f.Alias("duration", "for")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
+	f.SetKind(uservalue.Networks, "allow")
 	return func(ctx context.Context, c *api.Client) error {
 		if err := f.Confirm("Host %s will be isolated from the network for %s. It will reach only this site's nodes and the allowed networks.",
 			f.Args[0], r.Duration); err != nil {

@@ -37,7 +37,7 @@ type HostInvite struct {
 type HostIsolate struct {
 	Duration time.Duration `json:"for_ns" doc:"at most 7 days"`
 	Reason   string        `json:"reason" maxLength:"500"`
-	Allow    []string      `json:"allow,omitempty" doc:"addresses and networks that it may still speak with"`
+	Allow    []string      `json:"allow,omitempty" format:"networks" doc:"addresses and networks that it may still speak with"`
 }
 
 // HostRevoke is a request to revoke a host.
@@ -70,11 +70,11 @@ type HostPush struct {
 
 // HostInput names a host.
 type HostInput struct {
-	Host string `path:"host" maxLength:"64" doc:"its name or address"`
+	Host string `path:"host" format:"host" maxLength:"64" doc:"its name or address"`
 }
 
 type hostBodyInput[T any] struct {
-	Host string `path:"host" maxLength:"64" doc:"its name or address"`
+	Host string `path:"host" format:"host" maxLength:"64" doc:"its name or address"`
 	Body T
 }
 

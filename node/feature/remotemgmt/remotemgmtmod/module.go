@@ -93,6 +93,7 @@ func (m *Module) open(h *module.Host) error {
 		Rebuild:     m.rebuild,
 		IsObsolete:  m.isObsolete,
 	})
+	m.policy.Normalize(policy.KindSettings, remotemgmt.Normalize)
 	m.policy.Check(policy.KindSettings, checkSyntax)
 	m.running = make(chan struct{})
 	markRunning := sync.OnceFunc(func() { close(m.running) })

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/response"
 	"fengsui/node/module/command"
@@ -64,6 +65,7 @@ fingerprint to compare. --legacy-algorithms allows the weak SSH algorithms of an
 			for _, name := range []string{"profile", "at", "login", "fingerprint", "networks", "spare"} {
 				f.String(name, "", "of the device")
 			}
+			f.SetKind(uservalue.Networks, "networks", "spare")
 			f.Bool("dry", false, "on trial")
 			f.Bool("legacy-algorithms", false, "allow weak SSH algorithms")
 			profileFile := f.String("described", "", "a profile of your own")

@@ -84,7 +84,7 @@ var LiftOrder = api.Endpoint[LiftInput, *response.Order]{
 
 // GetCoverageInput is the input of [GetCoverage].
 type GetCoverageInput struct {
-	Target string `query:"target" required:"true" maxLength:"64" doc:"one address"`
+	Target string `query:"target" format:"address" required:"true" maxLength:"64" doc:"one address"`
 }
 
 // GetCoverage returns the assets and home networks that an order for an address would cut off.

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/retrohunt"
 	"fengsui/node/module/command"
@@ -86,16 +87,12 @@ func sigmaHuntCommand() command.Command {
 
     fengsui sigma hunt shell.yml --since 720h`, func(f *command.Flags) command.Action {
 			id := f.String("rule", "", "")
-			readOptions := declareHuntFlags(f)
+			options := declareHuntFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
 				if (len(f.Args) == 0) == (*id == "") {
 					return command.Usagef("want a file or --rule ID")
 				}
-				options, err := readOptions()
-				if err != nil {
-					return err
-				}
-				request := SigmaHuntRequest{Rule: *id, HuntOptions: options}
+				request := SigmaHuntRequest{Rule: *id, HuntOptions: *options}
 				if len(f.Args) > 0 {
 					text, err := command.ReadText(f.Env, f.Args[0], maxRuleFileBytes)
 					if err != nil {
@@ -124,13 +121,9 @@ func intelHuntCommand() command.Command {
 
     fengsui intel hunt bad.example --since 720h`, func(f *command.Flags) command.Action {
 			kind := f.String("kind", "", "")
-			readOptions := declareHuntFlags(f)
+			options := declareHuntFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
-				options, err := readOptions()
-				if err != nil {
-					return err
-				}
-				request := IndicatorHuntRequest{Value: f.Args[0], Kind: *kind, HuntOptions: options}
+				request := IndicatorHuntRequest{Value: f.Args[0], Kind: *kind, HuntOptions: *options}
 				result, err := HuntIndicator.Call(ctx, c, api.BodyOf(request))
 				if err != nil {
 					return err
@@ -140,25 +133,14 @@ func intelHuntCommand() command.Command {
 		})
 }
 
-// declareHuntFlags declares the flags of a run over the past, and returns the function that reads them.
-func declareHuntFlags(f *command.Flags) func() (HuntOptions, error) {
+// declareHuntFlags declares the flags of a run over the past, and returns their values.
+func declareHuntFlags(f *command.Flags) *HuntOptions {
 	var options HuntOptions
-	since := f.String("since", "", "")
-	until := f.String("until", "", "")
+	f.TimeVar(&options.Since, "since", uservalue.PastTime, "")
+	f.TimeVar(&options.Until, "until", uservalue.PastTime, "")
 	f.StringVar(&options.Scope, "scope", "subtree", "")
 	f.DurationVar(&options.Wait, "defer", 0, "")
-	return func() (HuntOptions, error) {
-		var err error
-		options.Since, err = command.ParseTime(*since)
-		if err != nil {
-			return options, command.Usagef("--since: %v", err)
-		}
-		options.Until, err = command.ParseTime(*until)
-		if err != nil {
-			return options, command.Usagef("--until: %v", err)
-		}
-		return options, nil
-	}
+	return &options
 }
 
 // printHunt prints a line for each site, and fails the command if the result is incomplete.

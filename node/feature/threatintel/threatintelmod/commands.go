@@ -16,6 +16,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/usertext"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/threat"
@@ -177,6 +178,7 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 			})
 			f.BoolVar(&d.Share, "share", false, "")
 			days := f.Int("days", 0, "")
+			f.SetKind(uservalue.Days, "days")
 			duration := f.Duration("duration", 0, "")
 			f.Hide("days") // an older alternative to --duration, which is left out of suggestions and completion
 			return intelDecisionAction(f, d, "added", func() []string {
@@ -383,6 +385,7 @@ Also: --roots FILE, --proxy URL, and --local for a server on the node's own mach
 			}
 			f.IntVar(&s.Trust, "trust", 0, "")
 			f.IntVar(&s.PullHours, "hours", 0, "")
+			f.SetKind(uservalue.Hours, "hours")
 			f.BoolVar(&s.Private, "private", false, "")
 			f.BoolVar(&s.Local, "local", false, "")
 			return func(ctx context.Context, c *api.Client) error {

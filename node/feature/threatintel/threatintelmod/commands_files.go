@@ -14,6 +14,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/intel/feed"
 	"fengsui/analyze/intel/flat"
 	"fengsui/analyze/intel/guard"
@@ -47,6 +48,7 @@ type intelFlags struct {
 func newIntelFlags(e command.Env) *intelFlags {
 	f := &intelFlags{Flags: command.NewFlags(e)}
 	f.Var(&f.ownValues, "own", "")
+	f.SetKind(uservalue.Hosts, "own")
 	f.Var(&f.columns, "column", "")
 	f.Var(&f.warningLists, "warninglist", "")
 	f.BoolVar(&f.guard.Private, "private", false, "")

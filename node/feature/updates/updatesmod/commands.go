@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
@@ -126,6 +127,7 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			}
 			f.Func("secret", "", readFileInto(f, &settings.Secret))
 			f.IntVar(&settings.IntervalHours, "hours", 0, "")
+			f.SetKind(uservalue.Hours, "hours")
 			f.BoolVar(&settings.Local, "local", false, "")
 			f.BoolVar(&settings.DefaultURL, "default-url", false, "")
 			atOnce := f.Bool("at-once", false, "")

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/feature/vulnmgmt/risktext"
@@ -38,6 +39,7 @@ func vulnListCommand() command.Command {
 			} {
 				f.StringVar(value, name, "", "")
 			}
+			f.SetKind(uservalue.Host, "host")
 			f.Alias("site", "scope")
 			f.IntVar(&q.Limit, "limit", 50, "")
 			f.IntVar(&q.Offset, "offset", 0, "")
@@ -125,6 +127,7 @@ func vulnDecideCommand() command.Command {
 		func(f *command.Flags) command.Action {
 			reason := f.String("reason", "", "")
 			days := f.Int("days", 30, "")
+			f.SetKind(uservalue.Days, "days")
 			duration := f.Duration("duration", 0, "")
 			// --days is an older flag that still works but is not suggested. --duration overrides it.
 			f.Hide("days")

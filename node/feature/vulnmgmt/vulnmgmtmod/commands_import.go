@@ -13,6 +13,7 @@ import (
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/vuln"
 	"fengsui/analyze/vuln/scan"
 	"fengsui/node/api"
@@ -77,6 +78,7 @@ func runVulnImport(ctx context.Context, e command.Env, args []string) error {
 	f.Var(&catalogs, "catalog", "")
 	f.Var(&exposed, "exposed", "")
 	f.Var(&important, "important", "")
+	f.SetKind(uservalue.Hosts, "exposed", "important")
 	// At least one file is required, and -1 means that there is no maximum.
 	if err := f.ParseArgs(args, 1, -1, "FILE…"); err != nil {
 		return err

@@ -36,7 +36,7 @@ type RiskPort struct {
 
 // ForgottenHost names a host whose vulnerability data is to be removed, for example because it was decommissioned.
 type ForgottenHost struct {
-	Host string `json:"host" minLength:"1" maxLength:"255"`
+	Host string `json:"host" format:"host" minLength:"1" maxLength:"255"`
 }
 
 // handleRisk registers a route whose handler is f. declared is an api.Operation, or a typed endpoint that is declared

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/webpage"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -41,6 +42,7 @@ func websiteAddCommand() command.Command {
 			from := f.String("from", "", "the sites that look")
 			every := f.Duration("every", 5*time.Minute, "between rounds")
 			addresses := f.String("addresses", "", "where its name may lead")
+			f.SetKind(uservalue.Networks, "addresses")
 			resolvers := f.String("resolvers", "", "asked beside the node's own")
 			trusted := f.String("trusted", "", "domains that are not foreign to it")
 			inside := f.Bool("inside", false, "it lies in an inner network")

@@ -34,7 +34,7 @@ var SetBlocking = api.Endpoint[api.Body[blocking.Choice], blocking.Setting]{
 
 // EffectFilter is the input of [ListEffects].
 type EffectFilter struct {
-	Target string `query:"target" maxLength:"64" doc:"only this address"`
+	Target string `query:"target" format:"host" maxLength:"64" doc:"only this address"`
 }
 
 // ListEffects returns where each block and isolation is in force.

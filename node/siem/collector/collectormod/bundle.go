@@ -15,7 +15,7 @@ import (
 
 // BundleRequest holds the parameters of a WindowsBundle that do not come from the settings of the log input.
 type BundleRequest struct {
-	Address string `json:"address" maxLength:"253" doc:"the name or IP address at which the hosts reach this node"`
+	Address string `json:"address" format:"host" maxLength:"253" doc:"the name or IP address at which the hosts reach this node"`
 	Token   string `json:"token,omitempty" maxLength:"1024" doc:"one of the input's tokens, if it asks for one"`
 }
 

@@ -26,7 +26,7 @@ const (
 // HomeNetworksRequest replaces the home networks, which are the addresses that the site treats as its own. An empty
 // list restores the default.
 type HomeNetworksRequest struct {
-	Networks []string `json:"networks" maxItems:"1024" doc:"addresses, networks and ranges (a-b); none: the default"`
+	Networks []string `json:"networks" format:"networks" maxItems:"1024" doc:"addresses, networks and ranges (a-b); none: the default"`
 }
 
 // KeepEvidenceRequest sets whether the packets that cause alerts are kept.

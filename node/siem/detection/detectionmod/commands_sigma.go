@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/analyze/builtin/logrules"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/logs"
@@ -79,8 +80,8 @@ For single rules on a node, see also: fengsui sigma from-search, fengsui sigma h
 			f.Rows("")
 			var rules, files, stores command.List
 			f.Var(&stores, "in", "")
-			since := f.String("since", "", "")
-			until := f.String("until", "", "")
+			since := f.Time("since", uservalue.PastTime, "")
+			until := f.Time("until", uservalue.PastTime, "")
 			scope := f.String("scope", "site", "")
 			deadline := f.Duration("deadline", 30*time.Second, "")
 			f.Var(&rules, "rules", "")
@@ -117,22 +118,14 @@ For single rules on a node, see also: fengsui sigma from-search, fengsui sigma h
 			}
 			// With --in, the rules run over the data that a node has stored, instead of over files.
 			if len(stores) > 0 {
-				stored := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline}
-				var err error
-				stored.Since, err = command.ParseTime(*since)
-				if err != nil {
-					return command.Usagef("--since: %v", err)
-				}
-				stored.Until, err = command.ParseTime(*until)
-				if err != nil {
-					return command.Usagef("--until: %v", err)
-				}
+				stored := &sigma.Stored{Stores: stores, Scope: *scope, Deadline: *deadline, Since: *since, Until: *until}
 				hasUnknownStore := slices.ContainsFunc(stores, func(s string) bool {
 					return s != "logs" && s != "events"
 				})
 				if hasUnknownStore || len(cfg.Logs) > 0 {
 					return command.Usagef("--in wants logs, events or both, and no --logs")
 				}
+				var err error
 				stored.Querier, err = f.Client()
 				if err != nil {
 					return err
@@ -190,6 +183,7 @@ func scenarioTryCommand() command.Command {
 			var paths command.List
 			f.Var(&paths, "scenarios", "")
 			home := f.String("home", "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7,fe80::/10]", "")
+			f.SetKind(uservalue.RuleNetworks, "home")
 			values := f.String("values", "", "")
 			if err := f.ParseArgs(args, 0, -1, ""); err != nil {
 				return err

@@ -8,6 +8,7 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/hunting"
@@ -18,14 +19,15 @@ const windowUsage = "[--since 24h] [--until TIME] [--scope site|subtree|SITE] [-
 // windowFlags holds the flags that choose the time and the sites.
 type windowFlags struct {
 	*command.Flags
-	since, until, scope *string
-	deadline            *time.Duration
+	since, until *time.Time
+	scope        *string
+	deadline     *time.Duration
 }
 
 func newWindowFlags(e command.Env) *windowFlags {
 	f := &windowFlags{Flags: command.NewFlags(e).ForNode()}
-	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
-	f.until = f.String("until", "", "older than this")
+	f.since = f.Time("since", uservalue.PastTime, "not older than this: a time, or an age such as 15m")
+	f.until = f.Time("until", uservalue.PastTime, "older than this")
 	f.scope = f.String("scope", "site", "site, subtree, or the code of a site below")
 	f.deadline = f.Duration("deadline", 10*time.Second, "when to answer with what there is")
 	return f
@@ -37,15 +39,8 @@ func (f *windowFlags) parse(args []string) (*api.Client, hunting.Window, error) 
 		return nil, hunting.Window{}, err
 	}
 	w := hunting.Window{Scope: *f.scope, Deadline: *f.deadline}
-	var err error
-	w.Since, err = command.ParseTime(*f.since)
-	if err != nil {
-		return nil, w, command.Usagef("--since: %v", err)
-	}
-	w.Until, err = command.ParseTime(*f.until)
-	if err != nil {
-		return nil, w, command.Usagef("--until: %v", err)
-	}
+	w.Since = *f.since
+	w.Until = *f.until
 	c, err := f.Client()
 	return c, w, err
 }

@@ -9,9 +9,9 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/eve"
 	"fengsui/capture/pipeline"
-	"fengsui/node/config"
 )
 
 // settings holds the parsed command line. The method flags maps each flag to its field, and the command's help text
@@ -74,7 +74,7 @@ func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set.Var(&raw.pcaps, "pcap", "")
 	set.StringVar(&s.iface, "interface", "", "")
 	set.StringVar(&s.filter, "filter", "", "")
-	set.Func("ring", "", s.setRing)
+	set.Var((*ringSize)(&s.ringBytes), "ring", "")
 	set.IntVar(&s.workers, "workers", 1, "")
 	set.BoolVar(&s.unordered, "unordered", false, "")
 	set.BoolVar(&s.json, "json", false, "")
@@ -102,16 +102,23 @@ func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set.StringVar(&s.extractDir, "extract", "", "")
 	set.IntVar(&raw.statsSeconds, "stats", 0, "")
 	set.IntVar(&s.topRules, "top", 10, "")
+	uservalue.SetKind(set, uservalue.Size, "ring")
+	uservalue.SetKind(set, uservalue.Seconds, "stats")
+	uservalue.SetKind(set, uservalue.RuleNetworks, "home-net", "external-net")
 	return set
 }
 
-// setRing parses the value of --ring.
-func (s *settings) setRing(text string) error {
-	size, ok := config.ParseSize(text)
-	if !ok || size < 1<<20 || size > 2<<30 {
+// ringSize is the value of --ring, in bytes.
+type ringSize int
+
+func (r *ringSize) String() string { return uservalue.FormatSize(int64(*r)) }
+
+func (r *ringSize) Set(text string) error {
+	size, err := uservalue.ParseSize(text)
+	if err != nil || size < 1<<20 || size > 2<<30 {
 		return errors.New("want a size from 1MiB to 2GiB, such as 128MiB")
 	}
-	s.ringBytes = int(size)
+	*r = ringSize(size)
 	return nil
 }
 

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/siem/offline/detect"
 )
@@ -46,6 +47,7 @@ func newFlags() *flags {
 	f.StringVar(&f.varsFile, "vars", "", "")
 	f.StringVar(&f.home, "home-net", "", "")
 	f.StringVar(&f.external, "external-net", "!$HOME_NET", "")
+	uservalue.SetKind(f.FlagSet, uservalue.RuleNetworks, "home-net", "external-net")
 	f.StringVar(&f.thresholds, "threshold-file", "", "")
 	f.StringVar(&f.categories, "reputation-categories", "", "")
 	f.Var(&f.reputation, "reputation", "")

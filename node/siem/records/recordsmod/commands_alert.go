@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
@@ -42,8 +43,8 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	origin := f.String("origin", "", "only alerts raised at this site")
 	f.Alias("site", "origin")
 	all := f.Bool("all", false, "every alert, the oldest first")
-	sinceText := f.String("since", "", "not older than this")
-	untilText := f.String("until", "", "older than this")
+	since := f.Time("since", uservalue.PastTime, "not older than this")
+	until := f.Time("until", uservalue.PastTime, "older than this")
 	limit := f.Int("limit", 100, "how many at most")
 	oldest := f.Bool("oldest", false, "start with the oldest")
 	// Accept any number of arguments. Together they form the expression.
@@ -56,15 +57,8 @@ func runAlertList(ctx context.Context, e command.Env, args []string) error {
 		Limit:  *limit,
 		Newest: !*oldest && !*all,
 	}
-	var err error
-	filter.Since, err = command.ParseTime(*sinceText)
-	if err != nil {
-		return command.Usagef("--since: %v", err)
-	}
-	filter.Until, err = command.ParseTime(*untilText)
-	if err != nil {
-		return command.Usagef("--until: %v", err)
-	}
+	filter.Since = *since
+	filter.Until = *until
 	if *limit < 1 || *limit > alertPageMax {
 		return command.Usagef("--limit %d: want 1 to 1000", *limit)
 	}

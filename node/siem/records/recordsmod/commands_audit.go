@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 	"fengsui/node/module/command"
@@ -157,17 +158,8 @@ func printAuditRanges(e command.Env, result api.AuditProof) {
 
 // addAuditRangeFlags adds the flags that select a part of the audit trail.
 func addAuditRangeFlags(f *command.Flags, since, until *time.Time, site *string) {
-	timeFlag := func(to *time.Time) func(string) error {
-		return func(text string) (err error) {
-			*to, err = time.Parse(time.RFC3339, text)
-			if err != nil {
-				return errors.New("it is not a time like 2027-01-01T00:00:00+08:00")
-			}
-			return nil
-		}
-	}
-	f.Func("since", "only lines from then on", timeFlag(since))
-	f.Func("until", "only lines before", timeFlag(until))
+	f.TimeVar(since, "since", uservalue.PastTime, "only lines from then on")
+	f.TimeVar(until, "until", uservalue.PastTime, "only lines before")
 	f.StringVar(site, "site", "", "only the lines of this site")
 }
 

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/cascade/proof"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
@@ -175,7 +176,7 @@ audit log records who exported what, and why.
 			f.StringVar(&r.Class, "class", "", "only records of this class")
 			f.StringVar(&r.Reason, "why", "", "the reason, for the audit")
 			f.Alias("reason", "why")
-			since := f.String("since", "", "only what was received here since then")
+			since := f.Time("since", uservalue.PastTime, "only what was received here since then")
 			// "--withhold who" omits identifying data from the export: addresses, accounts and excerpts.
 			withhold := f.String("withhold", "", "who: keep back whom it happened to")
 			if err := f.ParseArgs(args, 1, 1, "a file to write"); err != nil {
@@ -186,12 +187,7 @@ audit log records who exported what, and why.
 			if err != nil {
 				return err
 			}
-			if *since != "" {
-				r.Since, err = time.Parse(time.RFC3339, *since)
-				if err != nil {
-					return command.Usagef("--since: %q is not a time like 2027-01-01T00:00:00+08:00", *since)
-				}
-			}
+			r.Since = *since
 			r.Withhold = *withhold == "who"
 			if *withhold != "" && !r.Withhold {
 				return command.Usagef("--withhold: %q can not be kept back, only: who", *withhold)

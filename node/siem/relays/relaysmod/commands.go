@@ -3,7 +3,9 @@ package relaysmod
 import (
 	"context"
 	"slices"
+	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/relay"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
@@ -90,7 +92,11 @@ An earlier declaration of the same address is replaced.
 				if !slices.Contains(relay.Kinds(), relay.Kind(*kind)) {
 					return command.Usagef("--kind must be one of %v", relay.Kinds())
 				}
-				for _, address := range f.Args {
+				addresses, err := uservalue.Hosts.NormalizeList(f.Args, time.Now())
+				if err != nil {
+					return err
+				}
+				for _, address := range addresses {
 					declaration := relays.Declaration{Address: address, Kind: relay.Kind(*kind), Note: *note}
 					saved, err := SetRelay.Call(ctx, c, api.BodyOf(declaration))
 					err = command.Present(f, saved, err, func(r relays.Relay) string {
@@ -111,11 +117,19 @@ func removeCommand() command.Command {
 
     fengsui relay remove 10.0.0.8`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
-				address := f.Args[0]
-				if err := f.Confirm("New alerts will treat %s as an ordinary host.", address); err != nil {
+				addresses, err := uservalue.Hosts.NormalizeList(f.Args, time.Now())
+				if err != nil {
 					return err
 				}
-				return RemoveRelay.Do(ctx, c, api.PathName{ID: relays.IDOf(address)})
+				if err := f.Confirm("New alerts will treat %s as an ordinary host.", f.Args[0]); err != nil {
+					return err
+				}
+				for _, address := range addresses {
+					if err := RemoveRelay.Do(ctx, c, api.PathName{ID: relays.IDOf(address)}); err != nil {
+						return err
+					}
+				}
+				return nil
 			}
 		})
 }

@@ -10,6 +10,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/infra/eventexport"
@@ -57,20 +58,21 @@ With --defer 24h the query stays open that long for offline sites, and their ans
 // (--each) counts the matches in each interval of that length. reason is recorded in the audit trail.
 type queryFlags struct {
 	*command.Flags
-	storeName, scope, since, until, top, zone, format *string
-	rare                                              *string
-	reason, saved                                     *string
-	deadline, step, deferFor                          *time.Duration
-	limit                                             *int
-	count, all, decrypt, strict, excel                *bool
+	since, until                        *time.Time
+	storeName, scope, top, zone, format *string
+	rare                                *string
+	reason, saved                       *string
+	deadline, step, deferFor            *time.Duration
+	limit                               *int
+	count, all, decrypt, strict, excel  *bool
 }
 
 func newQueryFlags(e command.Env) *queryFlags {
 	f := &queryFlags{Flags: command.NewFlags(e).ForNode()}
 	f.storeName = f.String("in", "alerts", "alerts, events, logs or all")
 	f.scope = f.String("scope", "site", "site, subtree, or the code of a site below")
-	f.since = f.String("since", "", "not older than this: a time, or an age such as 15m")
-	f.until = f.String("until", "", "older than this")
+	f.since = f.Time("since", uservalue.PastTime, "not older than this: a time, or an age such as 15m")
+	f.until = f.Time("until", uservalue.PastTime, "older than this")
 	f.deadline = f.Duration("deadline", 5*time.Second, "when to answer with what there is")
 	f.deferFor = f.Duration("defer", 0, "for how long sites that are away may still answer")
 	// The default limit is 100 rows, or 10 values with --top.
@@ -119,14 +121,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 			r.Limit = 10
 		}
 	}
-	r.Since, err = command.ParseTime(*f.since)
-	if err != nil {
-		return r, nil, command.Usagef("--since: %v", err)
-	}
-	r.Until, err = command.ParseTime(*f.until)
-	if err != nil {
-		return r, nil, command.Usagef("--until: %v", err)
-	}
+	r.Since = *f.since
+	r.Until = *f.until
 	_, utcOffset := time.Now().In(zone).Zone()
 	// Offset shifts the time buckets of --each, so that days begin at midnight in zone.
 	r.Offset = -time.Duration(utcOffset) * time.Second

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -60,18 +61,15 @@ func announceCommand() command.Command {
 		`Downtime inside the window is reported as planned. It begins now, or at a later --from, and lasts at most 7 days.
 
     fengsui availability announce 'new power supply' --for 2h`, func(f *command.Flags) command.Action {
-			from := f.String("from", "", "when it begins")
+			from := f.Time("from", uservalue.FutureTime, "when it begins")
 			length := f.Duration("for", 0, "how long it lasts")
 			return func(ctx context.Context, c *api.Client) (err error) {
 				w := availability.MaintenanceWindow{From: time.Now(), Reason: f.Args[0]}
 				if *length <= 0 {
 					return command.Usagef("want --for, such as --for 2h")
 				}
-				if *from != "" {
-					w.From, err = command.ParseTime(*from)
-					if err != nil {
-						return err
-					}
+				if !from.IsZero() {
+					w.From = *from
 				}
 				w.To = w.From.Add(*length)
 				w, err = AnnounceMaintenance.Call(ctx, c, api.BodyOf(w))

@@ -8,8 +8,8 @@ import (
 	"strconv"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/lazyregexp"
-	"fengsui/internal/netrange"
 )
 
 // In general, a range that is not exactly one prefix must lie within one /16 (IPv4) or /64 (IPv6). Two addresses that
@@ -132,21 +132,9 @@ func applyMask(a netip.Addr, mask string) (netip.Prefix, error) {
 
 // rangeToPrefixes returns the fewest prefixes that cover exactly the addresses from first to last.
 func rangeToPrefixes(first, last netip.Addr) (list []netip.Prefix, err error) {
-	if first.Is4() != last.Is4() || last.Less(first) {
+	list = uservalue.NewRange(first, last).Prefixes()
+	if list == nil {
 		return nil, fmt.Errorf("%s-%s is not a range: it ends before it begins", first, last)
-	}
-	// Take the widest prefix that begins at next and does not go beyond last, and continue after that prefix. next
-	// becomes invalid after the highest possible address.
-	for next := first; next.IsValid() && !last.Less(next); next = netrange.Last(list[len(list)-1]).Next() {
-		p := netip.PrefixFrom(next, next.BitLen())
-		for p.Bits() > 0 {
-			wider := netip.PrefixFrom(next, p.Bits()-1)
-			if wider.Masked() != wider || last.Less(netrange.Last(wider)) {
-				break
-			}
-			p = wider
-		}
-		list = append(list, p)
 	}
 	minBits := widestRangeBits4
 	if first.Is6() {

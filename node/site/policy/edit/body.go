@@ -52,6 +52,7 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	if err != nil {
 		return out, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
+	r.Body = e.normalizeBody(r.Kind, r.Body)
 	if r.SkipRefused {
 		r.Body, out.Skipped, err = e.SkipRefused(ctx, r.Kind, r.Name, r.Body)
 	}
@@ -60,6 +61,22 @@ func (e *Editor) Unpack(ctx context.Context, r *api.PolicyRequest) (out Unpacked
 	r.Columns = nil
 	r.SkipRefused = false
 	return out, err
+}
+
+// normalizeBody applies the normalizer of a kind of policy, if there is one. The checks refuse an unreadable body.
+func (e *Editor) normalizeBody(kind string, body []byte) []byte {
+	normalize := e.Normalizers[kind]
+	if normalize == nil {
+		return body
+	}
+	text, err := policy.Text(body)
+	if err != nil {
+		return body
+	}
+	if normalized := normalize(text); normalized != text {
+		return []byte(normalized)
+	}
+	return body
 }
 
 // bodyFile decompresses a request body and returns it as one file. It fails if the body does not hold exactly one file.

@@ -38,6 +38,8 @@ type Editor struct {
 	// Checks holds the validation function of each kind of policy, which runs before signing. A request's force option
 	// does not skip it.
 	Checks map[string]func(name string, body []byte) error
+	// Normalizers rewrite the text of a kind of policy to the spellings that sites of every release read.
+	Normalizers map[string]func(text string) string
 	// Coverage returns the index of the site's own addresses.
 	Coverage func() (*coverage.Index, error)
 

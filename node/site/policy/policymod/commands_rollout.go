@@ -7,8 +7,8 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -31,8 +31,8 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	f.Var((*command.List)(&r.Terms.Tiers), "tier", "province, city or county")
 	f.Var((*command.List)(&r.Terms.Labels), "label", "only sites with this label")
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
-	f.Func("from", "in force from this time", timeFlagParser(&r.Terms.From))
-	f.Func("until", "in force until this time", timeFlagParser(&r.Terms.Until))
+	f.TimeVar(&r.Terms.From, "from", uservalue.FutureTime, "in force from this time")
+	f.TimeVar(&r.Terms.Until, "until", uservalue.Expiry, "in force until this time")
 	// --empty and --shrink confirm that an empty or much smaller policy is intended.
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
@@ -117,18 +117,6 @@ func offerWaves(ctx context.Context, f *command.Flags, c *api.Client, r *api.Pol
 		r.Rollout = &api.RolloutPlan{Shares: []int{firstWavePercent}}
 	}
 	return err
-}
-
-// timeFlagParser returns a flag parser that accepts an RFC 3339 time or a duration from now.
-func timeFlagParser(into *time.Time) func(string) error {
-	return func(s string) error {
-		if d, err := time.ParseDuration(s); err == nil {
-			*into = time.Now().Add(d)
-		} else if *into, err = time.Parse(time.RFC3339, s); err != nil {
-			return errors.New("want a time such as 2026-03-12T08:00:00+08:00, or one from now such as 48h")
-		}
-		return nil
-	}
 }
 
 func policyCheckCommand() command.Command {

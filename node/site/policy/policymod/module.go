@@ -49,10 +49,11 @@ type Module struct {
 
 	Hooks Hooks
 
-	rollouts *rollout.Service
-	builders map[string]policy.Builder
-	formats  map[string]listfile.Format
-	checks   map[string]func(name string, body []byte) error
+	rollouts    *rollout.Service
+	builders    map[string]policy.Builder
+	formats     map[string]listfile.Format
+	normalizers map[string]func(text string) string
+	checks      map[string]func(name string, body []byte) error
 }
 
 // Hooks holds the dependencies that other modules provide after this one was created.
@@ -84,6 +85,7 @@ func New(tree *tree.Tree) *Module {
 	m := &Module{tree: tree}
 	m.builders = map[string]policy.Builder{}
 	m.checks = map[string]func(string, []byte) error{}
+	m.normalizers = map[string]func(string) string{}
 	m.formats = map[string]listfile.Format{policy.KindBlocklist: blockfile.Format(time.Now)}
 	return m
 }
@@ -140,14 +142,15 @@ func (m *Module) ready() error {
 	// Answer other sites' queries about this node's policies, and pass the remaining queries to the previous searcher.
 	m.tree.Hooks.Searcher = reconciler.Searcher{Manager: m.Reconciler, Next: m.tree.Hooks.Searcher}
 	m.Editor = &edit.Editor{
-		Rollouts: m.rollouts,
-		Runner:   m.Hooks.Trials,
-		Issue:    m.Issue,
-		Builtin:  m.Hooks.BuiltinRules,
-		Values:   m.Hooks.SigmaValues,
-		Formats:  m.formats,
-		Checks:   m.checks,
-		Coverage: m.Coverage,
+		Rollouts:    m.rollouts,
+		Runner:      m.Hooks.Trials,
+		Issue:       m.Issue,
+		Builtin:     m.Hooks.BuiltinRules,
+		Values:      m.Hooks.SigmaValues,
+		Formats:     m.formats,
+		Checks:      m.checks,
+		Normalizers: m.normalizers,
+		Coverage:    m.Coverage,
 	}
 	m.rollouts.Reconciler = m.Reconciler
 	m.Health.Add(sitehealth.Policies, func(context.Context) (telemetry.State, string) {
@@ -224,6 +227,11 @@ func (m *Module) Handle(kind string, b policy.Builder) { m.builders[kind] = b }
 
 // Convert registers how tables and free-form lists are converted to a policy of a kind. Call it from Open.
 func (m *Module) Convert(kind string, f listfile.Format) { m.formats[kind] = f }
+
+// Normalize registers a function that rewrites the text of a policy of a kind before it is checked. Call it from Open.
+func (m *Module) Normalize(kind string, normalize func(text string) string) {
+	m.normalizers[kind] = normalize
+}
 
 // Check registers a function that validates a policy of a kind before it is signed.
 func (m *Module) Check(kind string, check func(name string, body []byte) error) {

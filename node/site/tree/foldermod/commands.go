@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
@@ -147,10 +148,7 @@ For exact ranges, give the field "missing" of that status with --json. Nothing i
 		func(f *command.Flags) command.Action {
 			all := f.Bool("all", false, "everything that was ever written for the site")
 			var since time.Time
-			f.Func("since", "what was written after this time, or within an age such as 48h", func(text string) (err error) {
-				since, err = command.ParseTime(text)
-				return err
-			})
+			f.TimeVar(&since, "since", uservalue.PastTime, "what was written after this time, or within an age such as 48h")
 			return func(ctx context.Context, c *api.Client) error {
 				request := api.ResendRequest{Site: f.Args[0], Ranges: f.Args[1:], All: *all, Since: since}
 				link, err := ResendFiles.Call(ctx, c, api.BodyOf(request))

@@ -11,8 +11,8 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
-	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/gmcrypto"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
@@ -61,6 +61,7 @@ func (k caseKind) list() command.Command {
 			f.IntVar(&filter.Level, "level", 0, "1 is the gravest")
 			f.StringVar(&filter.Source, "source", "", "address or network")
 			f.StringVar(&filter.Target, "target", "", "address or network")
+			f.SetKind(uservalue.AddressRange, "source", "target")
 			f.StringVar(&filter.Asset, "asset", "", "in the name of an asset")
 			limit := f.Int("limit", 100, "how many at most")
 			// The two numbers are the minimum and the maximum number of positional arguments.
@@ -127,8 +128,8 @@ func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 	f.Alias("site", "scope")
 	f.StringVar(&filter.Unit, "unit", "", "ID of a unit")
 	f.BoolVar(&filter.Drill, "drill", false, "drills in the place of live cases")
-	f.Func("since", "opened then or later", parseTimeFlag(&filter.From))
-	f.Func("until", "opened before then", parseTimeFlag(&filter.To))
+	f.TimeVar(&filter.From, "since", uservalue.PastTime, "opened then or later")
+	f.TimeVar(&filter.To, "until", uservalue.PastTime, "opened before then")
 	return filter
 }
 
@@ -249,12 +250,13 @@ func (k caseKind) openRequestFlags(f *command.Flags) *cases.OpenRequest {
 		f.IntVar(&request.Severity, "severity", 0, "1 critical to 4 low")
 	case incidents:
 		f.StringVar(&request.Informant, "informant", "", "who told of it")
-		f.Func("occurred", "when", parseTimeFlag(&request.Occurred))
+		f.TimeVar(&request.Occurred, "occurred", uservalue.PastTime, "when")
 	}
 	f.Func("group", "of alerts", appendFlagValue(&request.Groups))
 	f.StringVar((*string)(&request.Site), "site", "", "whose case it is")
 	f.StringVar(&request.Unit, "unit", "", "ID or name")
 	f.StringVar(&request.Address, "address", "", "of the asset")
+	f.SetKind(uservalue.Host, "address")
 	f.StringVar(&request.Source, "source", "", "how it became known")
 	return request
 }
@@ -284,7 +286,7 @@ and optionally given=TIME and reference=TEXT.`,
 			f.StringVar(&entry.DecidedBy, "stated", "", "who of that office said so")
 			f.Func("to", "a role", appendFlagValue(&entry.To))
 			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&entry.Groups))
-			f.Func("at", "when it happened", parseTimeFlag(&entry.At))
+			f.TimeVar(&entry.At, "at", uservalue.PastTime, "when it happened")
 			// A maximum of -1 allows any number of arguments.
 			c, v, err := k.load(ctx, f, args, 2, -1, "the number of a case, and an event")
 			if err != nil {
@@ -504,12 +506,5 @@ func appendFlagValue[S ~string](list *[]S) func(string) error {
 	return func(s string) error {
 		*list = append(*list, S(s))
 		return nil
-	}
-}
-
-func parseTimeFlag(t *time.Time) func(string) error {
-	return func(s string) (err error) {
-		*t, err = command.ParseTime(s)
-		return err
 	}
 }

@@ -12,7 +12,7 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/internal/chinatime"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/infra/spreadsheet"
 	"fengsui/node/module/command"
@@ -265,20 +265,16 @@ func directoryExportCommand() command.Command {
 		})
 }
 
-// parseDutyTime parses "now", a date, or a date and a time, in the rosters' time zone. A date alone means noon.
+// parseDutyTime reads a moment of a shift. A date alone means noon, because its midnight belongs to the day before.
 func parseDutyTime(text string) (time.Time, error) {
-	if text == "now" {
-		return time.Now(), nil
+	date, err := uservalue.ParseTime(text, time.Now(), uservalue.Future)
+	if err != nil {
+		return time.Time{}, command.Usagef("%v", err)
 	}
-	const layout = "2006-01-02 15:04"
-	// Append the default time, and cut it off again if text already has a time.
-	withTime := text + " 12:00"
-	withTime = withTime[:min(len(withTime), len(layout))]
-	t, err := time.ParseInLocation(layout, withTime, chinatime.Zone())
-	if err != nil || len(text) > len(layout) {
-		return t, command.Usagef("%q is not now, or a Beijing time like '2026-12-20 20:00'", text)
+	if !date.HasClock {
+		return date.Add(12 * time.Hour), nil
 	}
-	return t, nil
+	return date.Time, nil
 }
 
 func dutyShowCommand() command.Command {
@@ -286,12 +282,9 @@ func dutyShowCommand() command.Command {
 		`Times are Beijing time.
 
     fengsui duty show --week 2027-01-04`, func(f *command.Flags) command.Action {
-			week := f.String("week", "now", "a day of the week to show")
+			dayInWeek := time.Now()
+			f.TimeVar(&dayInWeek, "week", uservalue.FutureTime, "a day of the week to show")
 			return func(ctx context.Context, c *api.Client) error {
-				dayInWeek, err := parseDutyTime(*week)
-				if err != nil {
-					return err
-				}
 				overview, err := Duty.Call(ctx, c, DutyInput{Within: dayInWeek})
 				return command.Present(f, overview, err, dispatchtext.For(f.Env.Stdout).Overview)
 			}

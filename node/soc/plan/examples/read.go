@@ -10,6 +10,7 @@ import (
 
 	"github.com/goccy/go-yaml"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/yamltext"
 	"fengsui/internal/chinatime"
 	"fengsui/node/soc/plan"
@@ -243,10 +244,8 @@ func readSpan(from, until string) (eval.Span, error) {
 }
 
 func parseTime(text string) (time.Time, error) {
-	for _, form := range []string{"2006-01-02 15:04", "2006-01-02 15:04:05", "2006-01-02"} {
-		if t, err := time.ParseInLocation(form, text, chinatime.Zone()); err == nil {
-			return t, nil
-		}
+	if date, err := uservalue.ParseDate(text, chinatime.Zone()); err == nil {
+		return date.In(chinatime.Zone()), nil
 	}
 	return time.Time{}, fmt.Errorf(`%q is not a time; write "2026-05-09 14:00"`, text)
 }

@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/plan"
@@ -220,10 +221,11 @@ func planTryCommand() command.Command {
 				return err
 			}
 			if *at != "" {
-				result.Now, err = time.ParseInLocation("2006-01-02 15:04", *at, p.Zone)
+				date, err := uservalue.ParseTimeIn(*at, result.Now, uservalue.Future, p.Zone)
 				if err != nil {
-					return command.Usagef(`--at %q is not a time; write "2026-11-16 10:00"`, *at)
+					return command.Usagef("--at: %v", err)
 				}
+				result.Now = date.In(p.Zone)
 				result.View = eval.Derive(p, calendar, result.Case, result.Now)
 			}
 			return printResult(e, p, result)

@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/report"
@@ -118,6 +119,7 @@ management, construction, operation or posture. Write N with % if it is a share.
 			f.Func("value", "", parseInto(&change.Value))
 			f.StringVar(&change.Group, "group", "", "")
 			f.StringVar(&change.Period, "period", "", "")
+			f.SetKind(uservalue.Period, "period")
 			f.BoolVar(&change.Remove, "remove", false, "")
 			return func(ctx context.Context, c *api.Client) error {
 				change.Name = f.Args[0]

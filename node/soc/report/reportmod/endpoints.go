@@ -11,7 +11,7 @@ import (
 // month. Scope is a site code, and selects that site and its descendants. With a trailing "!" it selects only that
 // site.
 type PeriodInput struct {
-	Period string `query:"period" default:"month" maxLength:"30"`
+	Period string `query:"period" format:"period" default:"month" maxLength:"30"`
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 }
 
@@ -103,7 +103,7 @@ var CheckReport = api.Endpoint[IDInput, stats.Check]{
 
 // TrendInput is the input of [Trend].
 type TrendInput struct {
-	Period string `query:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
+	Period string `query:"period" format:"period" default:"month" maxLength:"30" doc:"the last month is the one in which it ends"`
 	Scope  string `query:"scope" pattern:"^[0-9]{6,12}!?$" doc:"a site and all below it; with ! behind the code, that site alone"`
 }
 
@@ -117,7 +117,7 @@ var Trend = api.Endpoint[TrendInput, []stats.TrendMonth]{
 
 // IndicatorsInput is the input of [Indicators].
 type IndicatorsInput struct {
-	Period string `query:"period" default:"year" maxLength:"30"`
+	Period string `query:"period" format:"period" default:"year" maxLength:"30"`
 }
 
 // Indicators returns the performance indicators of a period.

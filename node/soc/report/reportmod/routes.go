@@ -37,7 +37,7 @@ const (
 
 // NewReport asks for the report of a reporting period, such as a week, a month or a year.
 type NewReport struct {
-	Period string `json:"period" maxLength:"30"`
+	Period string `json:"period" format:"period" maxLength:"30"`
 	Unit   string `json:"unit,omitempty" maxLength:"100" doc:"ID or name of the one unit that a report is for; default: all"`
 }
 

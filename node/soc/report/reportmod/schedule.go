@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/cases/casesmod"
@@ -65,6 +66,7 @@ once it has ended, and notifies the duty officer and those who can issue it. A p
 			var request report.ScheduleRequest
 			f.IntVar(&request.Day, "day", 0, "of the next period")
 			f.StringVar(&request.Time, "at", "", "Beijing time")
+			f.SetKind(uservalue.Clock, "at")
 			f.StringVar(&request.Unit, "unit", "", "ID or name")
 			remove := f.Bool("remove", false, "stop drafting it")
 			return func(ctx context.Context, c *api.Client) error {

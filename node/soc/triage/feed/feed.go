@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -14,6 +13,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/device"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/event"
 	"fengsui/capture/zone"
 	"fengsui/federation/topology"
@@ -110,9 +110,9 @@ func formatConditions(base string, s *triage.Selection) string {
 		}
 	}
 	// A value that is no IPv4 address passes, because the store may keep it encrypted.
-	addNetwork := func(field string, network netip.Prefix) {
-		if network.Addr().Is4() {
-			fmt.Fprintf(&query, `(%s:ipv4_range(%q) OR -%[1]s:ipv4_range("0.0.0.0/0")) `, field, network.Masked())
+	addNetwork := func(field string, network uservalue.Network) {
+		if network.First().Is4() {
+			fmt.Fprintf(&query, `(%s:ipv4_range(%q, %q) OR -%[1]s:ipv4_range("0.0.0.0/0")) `, field, network.First(), network.Last())
 		}
 	}
 	addList(event.Site, s.Sites)

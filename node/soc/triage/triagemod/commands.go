@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/scenario"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -46,8 +47,8 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 			scope := f.String("scope", "", "this site and all below it")
 			states := f.String("state", "", "only these")
 			levels := f.String("level", "", "only these")
-			from := f.String("since", "", "not older than this")
-			to := f.String("until", "", "older than this")
+			from := f.Time("since", uservalue.PastTime, "not older than this")
+			to := f.Time("until", uservalue.PastTime, "older than this")
 			limit := f.Int("limit", 100, "how many at most")
 			attack := f.String("attack", "", "only the groups of this attack")
 			threats := f.String("threat", "", "only these")
@@ -57,6 +58,7 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 			minCount := f.Uint64("min-count", 0, "only groups of at least so many matches")
 			source := f.String("source", "", "address or network")
 			target := f.String("target", "", "address or network")
+			f.SetKind(uservalue.AddressRange, "source", "target")
 			system := f.String("system", "", "business system")
 			sortBy := f.String("sort", "", "urgency, or a column; the default is time")
 			// The numbers are the minimum and maximum count of positional arguments, and -1 means no maximum.
@@ -74,14 +76,8 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 			}
 			filter.Attack, filter.Threats, filter.Outcomes = triage.ID(*attack), split(*threats), split(*outcomes)
 			filter.MinCount, filter.Source, filter.Target, filter.System = *minCount, *source, *target, *system
-			filter.From, err = command.ParseTime(*from)
-			if err != nil {
-				return command.Usagef("--since: %v", err)
-			}
-			filter.To, err = command.ParseTime(*to)
-			if err != nil {
-				return command.Usagef("--until: %v", err)
-			}
+			filter.From = *from
+			filter.To = *to
 			c, err := f.Client()
 			if err != nil {
 				return err
@@ -125,23 +121,19 @@ func triageAttacksCommand() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			scope := f.String("scope", "", "this site and all below it")
-			since := f.String("since", "", "not older than this")
+			since := f.Time("since", uservalue.PastTime, "not older than this")
 			f.Alias("site", "scope")
 			// The rows of the JSON output are in its member "attacks".
 			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
 				return err
 			}
-			from, err := command.ParseTime(*since)
-			if err != nil {
-				return command.Usagef("--since: %v", err)
-			}
 			c, err := f.Client()
 			if err != nil {
 				return err
 			}
 			const maxAttacks = 100
-			all, err := Attacks.Call(ctx, c, triage.Filter{Scope: triage.Scope(*scope), From: from, Limit: maxAttacks})
+			all, err := Attacks.Call(ctx, c, triage.Filter{Scope: triage.Scope(*scope), From: *since, Limit: maxAttacks})
 			if err != nil {
 				return err
 			}
@@ -366,13 +358,16 @@ On a terminal, a block, an isolation and a suppression are described and must be
 			f.StringVar(&d.Text, "text", "", "the reason, or the note")
 			f.StringVar(&d.Suppress, "suppress", "", "silence the rule for the pair, the source or the target")
 			f.IntVar(&d.Hours, "hours", 0, "how long a block or suppression lasts")
-			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&d.Hours))
+			f.SetKind(uservalue.Hours, "hours")
+			declareDurationFlag(f, &d.Hours)
 			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
 			// --over acts on a group even if it is assigned to another analyst or has already been closed.
 			f.BoolVar(&d.Override, "over", false, "also what somebody else has")
 			f.StringVar(&d.Address, "address", "", "the end to block or isolate, instead of the attacker or the victim")
+			f.SetKind(uservalue.Address, "address")
 			confirm := f.String("confirm", "", "addresses of the site's own that may be dropped")
+			f.SetKind(uservalue.Networks, "confirm")
 			to := f.String("to", "", "an account of this site, or the code of a site")
 			if err := f.ParseArgs(args, 2, -1, "a verb and the id of a group"); err != nil {
 				return err

@@ -4,10 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"slices"
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/triage"
@@ -58,14 +60,22 @@ func describeEffect(f *command.Flags, d *triage.Decision, g *triage.Group) strin
 	return f.Sprintf("Site %s will block all traffic of %s for %d hours.", g.Origin, address, hours)
 }
 
-// parseHoursFlag returns the parser for --duration, which stores whole hours in hours.
-func parseHoursFlag(hours *int) func(string) error {
-	return func(text string) error {
-		d, err := time.ParseDuration(text)
-		if err != nil || d < time.Hour || d%time.Hour != 0 {
-			return errors.New("want whole hours, such as 48h")
-		}
-		*hours = int(d / time.Hour)
-		return nil
+// declareDurationFlag declares --duration, which is stored as whole hours.
+func declareDurationFlag(f *command.Flags, hours *int) {
+	f.Var((*wholeHours)(hours), "duration", "how long a block or suppression lasts")
+	f.SetKind(uservalue.Duration, "duration")
+}
+
+// wholeHours is a duration of at least one hour.
+type wholeHours int
+
+func (h *wholeHours) String() string { return fmt.Sprintf("%dh", int(*h)) }
+
+func (h *wholeHours) Set(text string) error {
+	hours, err := uservalue.ParseDurationIn(text, time.Hour)
+	if err != nil || hours < 1 {
+		return errors.New("want whole hours, such as 48h")
 	}
+	*h = wholeHours(hours)
+	return nil
 }

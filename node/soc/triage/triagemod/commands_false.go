@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -44,10 +45,11 @@ Each step is tried even if another fails.
 			f.StringVar(&o.reason, "reason", "", "why it is done")
 			f.StringVar(&o.match, "match", "", "also the open groups of the same pair, source, target or rule")
 			f.BoolVar(&o.suppress, "suppress", false, "silence future alerts of the match")
-			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&o.hours))
+			declareDurationFlag(f, &o.hours)
 			f.StringVar(&o.lower, "lower", "", "lower the rule to this level")
 			f.BoolVar(&o.disable, "disable", false, "disable the rule")
 			f.IntVar(&o.days, "days", 7, "how far back alerts are counted")
+			f.SetKind(uservalue.Days, "days")
 			f.BoolVar(&o.dryRun, "dry-run", false, "only count what would be hidden")
 			f.BoolVar(&o.force, "force", false, "also if real attacks may be hidden")
 			f.BoolVar(&o.over, "over", false, "also what somebody else has")

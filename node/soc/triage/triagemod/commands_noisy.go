@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/soc/triage"
@@ -21,6 +22,7 @@ among the groups that have a verdict. To apply a remedy, pass the row's group to
 		func(f *command.Flags) command.Action {
 			scope := f.String("site", "", "this site and all below it")
 			days := f.Int("days", 7, "how far back alerts are counted")
+			f.SetKind(uservalue.Days, "days")
 			limit := f.Int("limit", 20, "how many at most")
 			return func(ctx context.Context, c *api.Client) error {
 				if *days < 1 || *limit < 1 {
