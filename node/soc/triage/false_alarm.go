@@ -29,7 +29,7 @@ const maxPreviewedRules = 5
 // FalseAlarmQuery asks what would follow from calling some groups false alarms.
 type FalseAlarmQuery struct {
 	Groups []ID `json:"groups" minItems:"1" maxItems:"500"`
-	Days   int  `json:"days,omitempty" minimum:"1" maximum:"30" doc:"how far back alerts are counted; without it, 7"`
+	Days   int  `json:"days,omitempty" format:"days" minimum:"1" maximum:"30" doc:"how far back alerts are counted; without it, 7"`
 
 	Except exception.Conditions `json:"except,omitzero" doc:"the matches count only the alerts that meet these conditions"`
 }

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/exception"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
@@ -56,10 +57,11 @@ Each step is tried even if another fails.
 			f.Func("parent", "only alerts whose process has this parent", parseConditionFlag(&o.except.Parent))
 			f.Func("account", "only alerts about this account", parseConditionFlag(&o.except.Account))
 			f.BoolVar(&o.suppress, "suppress", false, "silence future alerts of the match")
-			f.Func("duration", "how long a block or suppression lasts", parseHoursFlag(&o.hours))
+			declareDurationFlag(f, &o.hours)
 			f.StringVar(&o.lower, "lower", "", "lower the rule to this level")
 			f.BoolVar(&o.disable, "disable", false, "disable the rule")
 			f.IntVar(&o.days, "days", 7, "how far back alerts are counted")
+			f.SetKind(uservalue.Days, "days")
 			f.BoolVar(&o.dryRun, "dry-run", false, "only count what would be hidden")
 			f.BoolVar(&o.force, "force", false, "also if real attacks may be hidden")
 			f.BoolVar(&o.over, "over", false, "also what somebody else has")
