@@ -8,9 +8,6 @@ import (
 	"net/http"
 	"net/url"
 	"strings"
-	"time"
-
-	"fengsui/node/storage/eventstore/fieldquery"
 )
 
 // LegacyPrefix is the path prefix of the first release's routes. As in that release, they are served only on the local
@@ -132,26 +129,18 @@ func convertLegacyParams(u *url.URL, q url.Values) error {
 		q.Del("form")
 	}
 	if q.Has("q") {
-		expr, err := convertLegacyExpr(q.Get("q"))
-		if err != nil {
-			return err
-		}
-		q.Set("q", expr)
+		q.Set("q", convertLegacyExpr(q.Get("q")))
 	}
 	u.RawQuery = q.Encode()
 	return nil
 }
 
-// convertLegacyExpr validates an expression and marks it as written in the field=value language.
-func convertLegacyExpr(source string) (string, error) {
-	e, err := fieldquery.Parse(source, time.Now())
-	if err != nil {
-		return "", Problemf(CodeBadRequest, "see: fengsui help query", "%v", err)
+// convertLegacyExpr marks an expression as one of the first release, so that its words keep their meaning.
+func convertLegacyExpr(source string) string {
+	if trimmed := strings.TrimSpace(source); trimmed == "" || trimmed == "*" {
+		return "*"
 	}
-	if e.MatchesAll() {
-		return "*", nil
-	}
-	return fieldquery.Mark(source), nil
+	return "#v1\n" + source
 }
 
 // convertBody converts the request body to the current form. The first release accepted any content type, null for
@@ -201,11 +190,11 @@ func convertLegacyPolicy(body object) error {
 
 // convertLegacyQuery converts the expression of a query. A missing expression counts as an empty one. A value that is
 // not a string is passed on unchanged.
-func convertLegacyQuery(body object) (err error) {
+func convertLegacyQuery(body object) error {
 	if source, ok := body["expr"].(string); ok || body["expr"] == nil {
-		body["expr"], err = convertLegacyExpr(source)
+		body["expr"] = convertLegacyExpr(source)
 	}
-	return err
+	return nil
 }
 
 // writeLegacyProblem responds with a problem in the first release's form.

@@ -53,7 +53,8 @@ func TestFirstRoutes(t *testing.T) {
 		200, "{}", 200, "{}")
 	f("GET /v1/alerts?limit=0", "", "/api/v1/alerts?limit=0", 422, `{"code":"bad_request","detail":"too small"}`, 400,
 		`{"code":"bad_request","message":"too small"}`)
-	f("GET /v1/alerts?q=sid%3Dx", "", "", 200, "", 400, `column 5: sid is a number`)
+	f("GET /v1/alerts?q=sid%3Dx", "", "/api/v1/alerts?q=%23v1%0Asid%3Dx", 400,
+		`{"code":"bad_request","detail":"query, column 5: sid is a number"}`, 400, `column 5: sid is a number`)
 	f("POST /v1/invites", "{} {}", "", 200, "", 400, "more than one value")
 	f("PUT /v1/status", "", "", 200, "", 405, `"bad_method"`)
 	f("GET /v1/users", "", "", 200, "", 404, `"no_such_route"`)

@@ -4,7 +4,7 @@ import "time"
 
 // QueryRequest is a query to this site and the sites below it.
 type QueryRequest struct {
-	Expr  string    `json:"expr" maxLength:"16384"`                         // LogsQL
+	Expr  string    `json:"expr" maxLength:"65536"`                         // the parser says where it exceeds 16 KiB
 	Store string    `json:"store,omitempty" enum:",alerts,events,logs,all"` // the store to search; "" = alerts
 	Since time.Time `json:"since,omitzero"`                                 // by event time, inclusive
 	Until time.Time `json:"until,omitzero"`                                 // exclusive
@@ -45,6 +45,7 @@ type QueryResult struct {
 	Sites     []SiteAnswer  `json:"sites"`
 	Elapsed   time.Duration `json:"elapsed_ns"`
 
+	Reading  string         `json:"reading,omitempty" doc:"how the search was read, with all operators and brackets"`
 	Warnings []QueryWarning `json:"warnings,omitempty"`
 
 	Approximate bool        `json:"approximate" doc:"values or groups may be missing or estimated; notes says why"`
@@ -61,7 +62,7 @@ type QueryNote struct {
 // QueryWarning explains why a result may differ from the one intended. The code "narrow_negation" means that a negated
 // Chinese word or network excludes only whole-word matches.
 type QueryWarning struct {
-	Code       string `json:"code" doc:"unknown_field or narrow_negation"`
+	Code       string `json:"code" doc:"unknown_field, narrow_negation or fewer_fields"`
 	Term       string `json:"term" doc:"the field or the word of the query"`
 	Suggestion string `json:"suggestion,omitempty" doc:"what to write in its place"`
 	Text       string `json:"text"`

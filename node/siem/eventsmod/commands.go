@@ -1,7 +1,6 @@
 package eventsmod
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -55,8 +54,8 @@ func runStoreTail(ctx context.Context, e command.Env, args []string) error {
 	}
 	// Expand corrects the filter's punctuation, and widens its terms to match other spellings too.
 	expanded := logsql.Expand(filterText)
-	filter, err := logsql.ParseFilter(expanded.Text, time.Now())
-	if err = cmp.Or(expanded.Err, err); err != nil {
+	filter, err := expanded.Compile(time.Now())
+	if err != nil {
 		return command.Usagef("%v", err)
 	}
 	// With nil, the filter's field names are checked against the standard fields instead of the stored ones.

@@ -8,7 +8,6 @@ import (
 
 	"fengsui/internal/chinatime"
 	"fengsui/node/api"
-	"fengsui/node/siem/search"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -63,14 +62,10 @@ func (c *Chart) Validate() error {
 	case len(c.Expr) > maxExprBytes:
 		return invalidf("the query of a chart has at most %d bytes", maxExprBytes)
 	}
-	expansion := search.Expand(c.Store, c.Expr)
-	if expansion.Err != nil {
-		return invalidf("%v", expansion.Err)
-	}
-	if _, err := logsql.Parse(expansion.Text, time.Now(), nil); err != nil {
+	if err := logsql.ExpandFor(c.Store, c.Expr).Err; err != nil {
 		return invalidf("%v", err)
 	}
-	o := parseOutline(c.Expr)
+	o := readOutline(c.Store, c.Expr)
 	if o.hasStats {
 		return c.validateOwnStats(&o)
 	}
@@ -132,7 +127,7 @@ type plan struct {
 }
 
 func newPlan(store, expr string, w Window, rows int) plan {
-	o := parseOutline(expr)
+	o := readOutline(store, expr)
 	request := w.request(store, o.text)
 	request.Limit = rows + 1 // the extra row shows whether there are more
 	return plan{outline: o, request: request, rows: rows}
@@ -140,7 +135,7 @@ func newPlan(store, expr string, w Window, rows int) plan {
 
 // plan translates a valid chart into a query.
 func (c *Chart) plan(w Window) plan {
-	source := parseOutline(c.Expr)
+	source := readOutline(c.Store, c.Expr)
 	step := chooseStep(w.Until.Sub(w.Since))
 	expr := source.text
 	rows := maxRows

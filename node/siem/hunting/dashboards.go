@@ -10,6 +10,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/storage/docstore"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // Limits of dashboards.
@@ -64,7 +65,8 @@ func (d *Dashboard) validate() error {
 // storedDashboard is a dashboard in the document store. Owner is the number of an account, or Operator.
 type storedDashboard struct {
 	Dashboard
-	Owner uint32 `json:"owner"`
+	Owner  uint32 `json:"owner"`
+	Syntax int    `json:"syntax,omitempty"` // logsql.Revision
 }
 
 func (s *storedDashboard) isVisibleTo(account uint32) bool { return s.Shared || s.Owner == account }
@@ -72,6 +74,13 @@ func (s *storedDashboard) isVisibleTo(account uint32) bool { return s.Shared || 
 func (s *storedDashboard) viewFor(account uint32) Dashboard {
 	d := s.Dashboard
 	d.Mine = s.Owner == account
+	if s.Syntax == 0 {
+		d.Panels = slices.Clone(d.Panels)
+		for i := range d.Panels {
+			chart := &d.Panels[i].Chart
+			chart.Expr = logsql.PreserveMeaning(chart.Store, chart.Expr)
+		}
+	}
 	return d
 }
 
@@ -142,7 +151,7 @@ func (ds *Dashboards) Save(ctx context.Context, account uint32, d Dashboard) (Da
 	d.Name = strings.TrimSpace(d.Name)
 	d.Panels = append([]Panel{}, d.Panels...)
 	d.Mine, d.Ready = false, false
-	doc := &storedDashboard{Dashboard: d, Owner: account}
+	doc := &storedDashboard{Dashboard: d, Owner: account, Syntax: logsql.Revision}
 	if d.ID == "" {
 		if err := ds.checkCapacity(account); err != nil {
 			return Dashboard{}, err

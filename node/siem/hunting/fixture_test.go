@@ -16,6 +16,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/siem/records"
 	"fengsui/node/siem/search"
+	"fengsui/node/storage/eventstore/logsql"
 	"fengsui/node/storage/victorialogs"
 	"fengsui/node/storage/victorialogs/child"
 )
@@ -52,8 +53,8 @@ func loadCatalog(t testing.TB) *Catalog {
 
 type unusedSealer struct{ journal.Sealer }
 
-// startRunner returns a runner over the real engine, which holds the given traffic and logs.
-func startRunner(t *testing.T, traffic, logs *event.Batch) *Runner {
+// startStore runs the real engine with the given records.
+func startStore(t *testing.T, batches map[event.Class]*event.Batch) *victorialogs.Store {
 	t.Helper()
 	self, err := os.Executable()
 	check(t, err)
@@ -73,17 +74,28 @@ func startRunner(t *testing.T, traffic, logs *event.Batch) *Runner {
 		<-ended
 	})
 	check(t, store.Ready(t.Context()))
-	for class, batch := range map[event.Class]*event.Batch{event.ClassTraffic: traffic, event.ClassLog: logs} {
+	for class, batch := range batches {
 		batch.Number(1)
 		check(t, store.Insert(t.Context(), class, batch))
 		_, err := store.Has(t.Context(), class, 0, 1) // makes the rows searchable
 		check(t, err)
 	}
+	return store
+}
+
+// startRunner returns a runner over the real engine, which holds the given traffic and logs.
+func startRunner(t *testing.T, traffic, logs *event.Batch) *Runner {
+	t.Helper()
+	store := startStore(t, map[event.Class]*event.Batch{event.ClassTraffic: traffic, event.ClassLog: logs})
 	reader, err := records.New(records.Config{
 		Site: testSite, Ledger: &ledger.Handle{}, Codec: &journal.Codec{}, Sealer: unusedSealer{},
 	})
 	check(t, err)
-	site := &search.Site{Records: reader, Store: store}
+	return newRunner(t, &search.Site{Records: reader, Store: store})
+}
+
+func newRunner(t *testing.T, site *search.Site) *Runner {
+	t.Helper()
 	return &Runner{
 		Catalog: loadCatalog(t),
 		Query: func(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
@@ -94,9 +106,11 @@ func startRunner(t *testing.T, traffic, logs *event.Batch) *Runner {
 
 // querySite answers a request from one site, as the search module does.
 func querySite(ctx context.Context, site *search.Site, r api.QueryRequest) (api.QueryResult, error) {
-	q := &wire.Query{
-		Expr: search.Expand(r.Store, r.Expr).Text, Store: r.Store, Since: r.Since.UnixNano(), Until: r.Until.UnixNano(),
+	encoded, err := logsql.Encode(r.Store, r.Expr, wire.QueryExprBytesMax)
+	if err != nil {
+		return api.QueryResult{}, err
 	}
+	q := &wire.Query{Expr: encoded.Text, Store: r.Store, Since: r.Since.UnixNano(), Until: r.Until.UnixNano()}
 	switch {
 	case r.Step > 0:
 		q.Figure = &wire.Figure{Step: int64(r.Step)}

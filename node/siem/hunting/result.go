@@ -134,7 +134,7 @@ func (p *plan) listColumns(records []api.Event, labels map[string]api.Wording) [
 		add(Column{Name: g.field, Group: true, Unit: unitOf(g.field)}, g.field)
 	}
 	for _, a := range p.aggregates {
-		labelKey := a.name
+		labelKey := strings.TrimSuffix(a.name, "(*)")
 		if a.name == valueColumn {
 			labelKey = a.function
 		}

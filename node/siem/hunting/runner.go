@@ -84,10 +84,10 @@ func (r *Runner) RunChart(ctx context.Context, c Chart, w Window) (Result, error
 	return r.runPlan(ctx, &p)
 }
 
-// resolveField returns the field that a chart means by a name. A Chinese name stands for a standard field, unless
+// resolveField returns the field that a chart means by a name. A Chinese or short name stands for a standard field, unless
 // records in the window have a field that is called so.
 func (r *Runner) resolveField(ctx context.Context, name, store string, w Window) (string, error) {
-	field, isLabel := logsql.FieldOfLabel(name)
+	field, isLabel := logsql.FieldOfName(name)
 	if !isLabel {
 		return name, nil
 	}

@@ -126,7 +126,7 @@ func testHunt(t *testing.T, r *Runner, h Hunt) {
 		}
 	}
 	for _, row := range rows {
-		if countEvents(t, r, row.Search) == 0 || len(parseOutline(row.Search.Expr).rowPipes) > 0 {
+		if countEvents(t, r, row.Search) == 0 || len(readOutline("logs", row.Search.Expr).rowPipes) > 0 {
 			t.Errorf("the search behind %v finds nothing, or has pipes: %s", row.Values, row.Search.Expr)
 		}
 	}

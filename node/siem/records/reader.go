@@ -17,7 +17,6 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/storage/archiver"
-	"fengsui/node/storage/eventstore/fieldquery"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -69,7 +68,6 @@ func New(cfg Config) (*Reader, error) {
 // already has are skipped.
 type matcher struct {
 	filter       *logsql.Filter
-	fieldExpr    *fieldquery.Expr          // a field=value expression; if set, filter matches everything
 	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip
 	event        *event.Event
 	row          *logsql.Row
@@ -94,6 +92,14 @@ func newMatcher(expr string, since, until time.Time, origin string) (matcher, er
 	return m, nil
 }
 
+func parseMatcher(expr string) (matcher, error) {
+	filter, err := logsql.ExpandFor(logsql.Alerts, expr).Compile(time.Now())
+	if err != nil {
+		return matcher{}, err
+	}
+	return matcherOf(filter), nil
+}
+
 // matcherOf returns a matcher for a LogsQL filter. If the filter asks for one record ID, the matcher notes that ID.
 func matcherOf(f *logsql.Filter) matcher {
 	m := matcher{filter: f, event: &event.Event{}, row: &logsql.Row{}}
@@ -105,13 +111,14 @@ func matcherOf(f *logsql.Filter) matcher {
 
 // matchesAll reports whether the expression matches every alert, so that payloads need not be read.
 func (m matcher) matchesAll() bool {
-	return m.fieldExpr == nil && (m.filter == nil || m.filter.MatchesAll())
+	return m.filter == nil || m.filter.MatchesAll()
 }
 
 // fillRow sets the matcher's row from an alert.
 func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
 	alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
 	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
+	m.row.Ledger = logsql.LedgerValues{Priority: a.GetSeverity(), GID: a.GetGid(), PacketTime: a.GetTimestamp(), Detected: a.GetDetected()}
 }
 
 // mayMatchBatch reports whether any record of the batch e can match. A batch is ruled out if the client has already
@@ -159,9 +166,6 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 	if err != nil {
 		// The payload was accepted from a child as opaque bytes. One bad payload must not hide the rest.
 		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
-		return nil
-	}
-	if m.fieldExpr != nil && !m.fieldExpr.Match(fieldRow(a, e, rec)) {
 		return nil
 	}
 	if !m.matchesAll() {

@@ -14,7 +14,7 @@ import (
 )
 
 // StoreField names the store that a row came from, in a search of All.
-const StoreField = "store"
+const StoreField = logsql.StoreField
 
 // forEachStore calls search for each store of this node that q covers, with the query for that store. It goes on after
 // a store that answers only in part, and then returns that error.
@@ -30,12 +30,9 @@ func (s *Site) forEachStore(q *wire.Query, search func(store string, q *wire.Que
 		stores = append(stores, Events, Logs)
 	}
 	var partial error
-	typed := logsql.OriginalInput(q.GetExpr())
 	for _, store := range stores {
 		storeQuery := query.Clone(q)
-		if bound := logsql.BindField(typed, StoreField, store); bound != typed {
-			storeQuery.Expr = logsql.Expand(bound).Text
-		}
+		storeQuery.Expr = logsql.ExpandPart(store, q.GetExpr())
 		switch err := search(store, storeQuery); {
 		case errors.Is(err, victorialogs.ErrDown):
 			partial = cmp.Or(partial, error(missingError(victorialogs.ErrDown.Error())))

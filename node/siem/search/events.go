@@ -71,7 +71,7 @@ func (s *Site) newEventSearch(
 	// masking holds the rules that alter or omit sensitive fields for another site. It is nil for this site's queries.
 	masking := s.maskingFor(q)
 	// Rewrite the user's expression into the basic query language. q.Store names the data to search.
-	expansion := Expand(q.GetStore(), q.GetExpr())
+	expansion := logsql.ExpandFor(q.GetStore(), q.GetExpr())
 	if expansion.Err != nil {
 		return nil, expansion.Err
 	}

@@ -31,7 +31,7 @@ func ProgramLimits() Limits {
 // Check rejects a query that would scan all rows of too long a time range, with advice on how to narrow it. A query
 // that cannot be parsed is accepted, so that the site that runs it reports the error.
 func (l Limits) Check(q *wire.Query, now time.Time) error {
-	parsed, err := logsql.Parse(logsql.Expand(q.GetExpr()).Text, now, nil)
+	parsed, err := logsql.Parse(logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text, now, nil)
 	if err != nil {
 		return nil
 	}

@@ -40,16 +40,11 @@ func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) 
 	return privacy.SearchExpander{Seals: s.Seals, ForbiddenKinds: forbidden}
 }
 
-// needsLedgerSearch reports whether an alert query must search the ledger (the site's replicated state, which holds the
-// original alerts) instead of the event store. That is so if values are stored encrypted and the query matches
-// substrings, because the event store cannot find a substring of an encrypted value.
+// needsLedgerSearch reports whether an alert query must search the ledger instead of the event store. The store lacks
+// some values, such as a rule's priority, and cannot find a substring of an encrypted value.
 func (s *Site) needsLedgerSearch(q *wire.Query) bool {
-	if s.Seals == nil {
-		return false
-	}
-	// Expand rewrites the user's expression as LogsQL, the event store's query language.
-	parsed, err := logsql.Parse(Expand(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
-	return err == nil && parsed.MatchesSubstring
+	parsed, err := logsql.Parse(logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
+	return err == nil && (parsed.NeedsLedger() || s.Seals != nil && parsed.MatchesSubstring)
 }
 
 // checkAllowedFields refuses a query from another site that filters or aggregates on fields that may not leave this

@@ -17,16 +17,15 @@ import (
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/alertindex"
 	"fengsui/node/siem/records"
-	"fengsui/node/storage/eventstore/fieldquery"
 	"fengsui/node/storage/eventstore/logsql"
 	"fengsui/node/storage/victorialogs"
 )
 
 // These are the stores that a query can target.
 const (
-	Alerts = "alerts" // the default
-	Events = "events" // flows, transactions, files
-	Logs   = "logs"
+	Alerts = logsql.Alerts // the default
+	Events = logsql.Events // flows, transactions, files
+	Logs   = logsql.Logs
 	All    = query.StoreAll // the three together
 )
 
@@ -67,14 +66,11 @@ func (s *Site) Search(
 		matched, stats, err = s.searchStore(ctx, cmp.Or(q.GetStore(), Alerts), q, emit)
 	}
 	var parseErr *logsql.Error
-	var fieldsErr *fieldquery.Error
 	var mergeErr *logsql.NotMergeableError
 	var refusal *victorialogs.QueryError
 	switch {
-	case errors.As(err, &fieldsErr):
-		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(fieldsErr.Error()))
 	case errors.As(err, &parseErr):
-		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", parseErr.Error())
+		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(parseErr.Error()))
 	case errors.As(err, &mergeErr):
 		return 0, nil, wire.Refuse(wire.CodeQuery, "%s", wire.Clip(mergeErr.Error()))
 	case errors.As(err, &refusal):
@@ -133,7 +129,7 @@ func (s *Site) searchOwnAlerts(
 		return bySite[own], stats, err
 	}
 	if isPiped {
-		return 0, nil, wire.Refuse(wire.CodeUnavailable, needsMirrorText)
+		return s.pipeLedgerMatches(ctx, q, emit)
 	}
 	payloadOf := (*records.Found).Payload
 	if q.GetStore() == All {
@@ -151,10 +147,9 @@ func (s *Site) searchOwnAlerts(
 
 const needsMirrorText = "these pipes need the event store's copy of the alerts, which cannot answer this query now"
 
-// mirrorCanAnswer reports whether the event store's copy of the alerts can stand in for the ledger. It must have all
-// alerts, and cannot answer a field=value query or search for part of an encrypted value.
+// mirrorCanAnswer reports whether the event store's copy of the alerts can stand in for the ledger.
 func (s *Site) mirrorCanAnswer(ctx context.Context, q *wire.Query) bool {
-	return s.Mirror != nil && !s.needsLedgerSearch(q) && !records.IsFieldQuery(q.GetExpr()) && s.Mirror.IsUpToDate(ctx)
+	return s.Mirror != nil && !s.needsLedgerSearch(q) && s.Mirror.IsUpToDate(ctx)
 }
 
 // checkComplete returns an error if a search of a store cannot see everything that the site has accepted.

@@ -171,9 +171,8 @@ func (g *groupSearch) collectStore(ctx context.Context, store string, q *wire.Qu
 
 // withoutPipes returns a copy of q that has only the filter of its expression.
 func withoutPipes(q *wire.Query) *wire.Query {
-	filter, _ := logsql.SplitPipes(logsql.Expand(logsql.OriginalInput(q.GetExpr())).Normalized)
 	filterQuery := query.Clone(q)
-	filterQuery.Expr = logsql.Expand(filter).Text
+	filterQuery.Expr, _ = logsql.SplitPipes(logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text)
 	return filterQuery
 }
 

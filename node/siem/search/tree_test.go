@@ -26,6 +26,7 @@ import (
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/groups"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 const (
@@ -214,7 +215,7 @@ func (tree *testTree) insertRandom(t *testing.T, r *rand.Rand, n int) {
 func subtreeQuery(store, expr string) *wire.Query {
 	return &wire.Query{
 		Id: []byte("0123456789abcdef"), Asker: province.String(), Scope: province.String(), Subtree: true, Store: store,
-		Expr: Expand(store, expr).Text, RemainingMs: 60_000, Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax,
+		Expr: logsql.ExpandFor(store, expr).Text, RemainingMs: 60_000, Limit: wire.QueryRowsMax, BudgetBytes: wire.QueryBytesMax,
 	}
 }
 

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/node/api"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // count is a threshold on the number of events, or of distinct values, in a group.
@@ -15,16 +16,16 @@ type count struct {
 	atLeast  uint64
 }
 
-// parseCount parses the pipes "stats by (…) count() as n" and "filter n:>K". It returns nil if there are no pipes.
-func parseCount(pipes []string) (*count, error) {
+// readCount reads the pipes "stats by (…) count() as n" and "filter n:>K". It returns nil if there are no pipes.
+func readCount(pipes []logsql.Stage) (*count, error) {
 	// The order of rows does not matter to a rule, unless their number is limited.
-	pipes = slices.DeleteFunc(slices.Clone(pipes), func(pipe string) bool {
-		return strings.HasPrefix(pipe, "sort by (") && strings.HasSuffix(strings.TrimSuffix(pipe, " desc"), ")")
+	pipes = slices.DeleteFunc(slices.Clone(pipes), func(pipe logsql.Stage) bool {
+		return strings.HasPrefix(pipe.Text, "sort by (") && strings.HasSuffix(strings.TrimSuffix(pipe.Text, " desc"), ")")
 	})
 	if len(pipes) == 0 {
 		return nil, nil
 	}
-	c, resultName := parseStats(pipes[0])
+	c, resultName := readStats(pipes[0])
 	switch {
 	case c == nil:
 		return nil, unsupportedPipe(pipes[0])
@@ -35,17 +36,16 @@ func parseCount(pipes []string) (*count, error) {
 	case len(pipes) > 2:
 		return nil, unsupportedPipe(pipes[2])
 	}
-	text, isFilter := strings.CutPrefix(pipes[1], "filter ")
-	threshold := parseLeaf(text)
-	if !isFilter || threshold.kind != kindComparison || threshold.field != resultName ||
-		!strings.HasPrefix(threshold.text(), ">") {
+	threshold := pipes[1].Filter
+	if threshold == nil || threshold.Kind != logsql.KindOrder || threshold.Field != resultName ||
+		!strings.HasPrefix(threshold.Operator, ">") {
 		return nil, unsupportedPipe(pipes[1])
 	}
-	limit, err := strconv.ParseUint(threshold.args[1], 10, 30)
+	limit, err := strconv.ParseUint(threshold.Text(), 10, 30)
 	if err != nil {
 		return nil, unsupportedPipe(pipes[1])
 	}
-	if threshold.text() == ">" {
+	if threshold.Operator == ">" {
 		limit++
 	}
 	c.atLeast = max(limit, 1)
@@ -65,39 +65,31 @@ func (c *count) fields() []string {
 	return slices.Concat(c.groupBy, c.distinct)
 }
 
-// parseStats parses a pipe that counts. It returns nil for any other pipe.
-func parseStats(pipe string) (c *count, resultName string) {
+// readStats reads a pipe that counts. It returns nil for any other pipe.
+func readStats(pipe logsql.Stage) (c *count, resultName string) {
+	if len(pipe.Functions) != 1 {
+		return nil, ""
+	}
 	c = &count{}
-	p := parser{rest: pipe}
-	ok := p.accept("stats ")
-	if ok && p.accept("by (") {
-		c.groupBy, ok = p.readList()
-		p.accept(" ")
-	}
-	switch {
-	case !ok:
-	case p.accept("count_uniq("):
-		c.distinct, ok = p.readList()
-		ok = ok && len(c.distinct) == 1
-	default:
-		ok = p.accept("count(*)")
-	}
-	if !ok || !p.accept(" as ") {
-		return nil, ""
-	}
-	resultName, ok = p.readText()
-	if !ok || p.rest != "" {
-		return nil, ""
-	}
-	for _, fields := range [][]string{c.groupBy, c.distinct} {
-		if i := slices.Index(fields, "_msg"); i >= 0 {
-			fields[i] = "message"
+	for _, key := range pipe.Keys {
+		if key.Bucket != "" {
+			return nil, ""
 		}
+		c.groupBy = append(c.groupBy, ruleField(key.Name))
 	}
-	return c, resultName
+	f := pipe.Functions[0]
+	switch {
+	case f.Condition != "" || f.Limit != 0:
+		return nil, ""
+	case f.Name == "count_uniq" && len(f.Fields) == 1:
+		c.distinct = []string{ruleField(f.Fields[0])}
+	case f.Name != "count" || len(f.Fields) > 0:
+		return nil, ""
+	}
+	return c, f.Result
 }
 
-func unsupportedPipe(pipe string) error {
+func unsupportedPipe(pipe logsql.Stage) error {
 	return api.Problemf(api.CodeBadRequest, "end the search like this: | stats by (source.ip) count() n | filter n:>20",
-		"a rule cannot express the term %.200s", "| "+pipe)
+		"a rule cannot express the term %.200s", "| "+pipe.Text)
 }

@@ -1,9 +1,8 @@
 // Package searchrule converts a search, or some fields of one event, into a Sigma rule.
 //
-// A search is first expanded and rewritten exactly as for the event store, and printed by the store's own parser. That
-// canonical text has a small grammar (parse.go). The alternatives that the expansion added for speed are removed again
-// (simplify.go), each remaining filter becomes a Sigma comparison (translate.go), and the result is written as YAML
-// (yaml.go). A filter without an equivalent is refused by name.
+// A search is read and expanded exactly as for the event store. The parts of its tree that only add speed are removed
+// (terms.go), each remaining term becomes a Sigma comparison (translate.go), and the result is written as YAML
+// (yaml.go). A term without an equivalent is refused by name.
 //
 // The rule matches the events that the search finds, with these deliberate differences:
 //

@@ -102,18 +102,18 @@ func (d *document) checkSettings() error {
 
 // readSearch returns the conditions that a search requires of an event, and notes on its terms.
 func (d *document) readSearch(expr string) (required []*condition, notes []api.Wording, err error) {
-	expansion := logsql.Expand(expr)
-	root, pipes, err := parseSearch(expansion)
+	typed := strings.TrimSpace(logsql.OriginalInput(expr))
+	expansion := logsql.ExpandForRule(d.store, logsql.OriginalInput(expr))
+	if expansion.Err != nil {
+		return nil, nil, api.Problemf(api.CodeBadRequest, "", "%v", expansion.Err)
+	}
+	if expansion.Search == nil {
+		return nil, nil, unsupported(typed)
+	}
+	terms, pipes := splitSearch(expansion)
+	d.count, err = readCount(pipes)
 	if err != nil {
 		return nil, nil, err
-	}
-	d.count, err = parseCount(pipes)
-	if err != nil {
-		return nil, nil, err
-	}
-	terms := []*filter{simplify(root)}
-	if terms[0].op == opAnd {
-		terms = terms[0].parts
 	}
 	if d.store == rule.StoreAll {
 		terms, err = d.readStoreTerm(terms)
@@ -123,12 +123,12 @@ func (d *document) readSearch(expr string) (required []*condition, notes []api.W
 	}
 	for _, term := range terms {
 		// Hours of the day and days of the week are conditions on an event, and must not be dropped.
-		isPeriod := term.kind == kindTime && !strings.Contains(term.source, "_range")
+		isPeriod := term.Kind == logsql.KindTime && !strings.Contains(term.String(), "_range")
 		if isPeriod {
 			notes = append(notes, api.Wordingf("时间条件 %s 已去掉：规则对今后的每条事件生效。",
-				"The time filter %s is left out: a rule applies to every new event.", term.source))
+				"The time filter %s is left out: a rule applies to every new event.", term.String()))
 		}
-		if isPeriod || term.source == "*" {
+		if isPeriod || term.Kind == logsql.KindAll {
 			continue
 		}
 		translated, err := translate(term)
@@ -151,22 +151,18 @@ func (d *document) readSearch(expr string) (required []*condition, notes []api.W
 		notes = append(notes, api.Wordingf("并非所有事件都有字段 %s，请通过试运行确认。",
 			"Not all events have the field %s. Try the rule to be sure.", field))
 	}
-	typed := strings.TrimSpace(logsql.OriginalInput(expr))
 	d.description = typed
 	d.title = api.Wordingf("命中检索：%s", "Search matched: %s", shorten(typed))
 	return required, notes, nil
 }
 
 // readStoreTerm narrows a rule on all stores to the one store that a term requires, and returns the other terms.
-func (d *document) readStoreTerm(terms []*filter) (others []*filter, err error) {
+func (d *document) readStoreTerm(terms []*logsql.Node) (others []*logsql.Node, err error) {
 	for _, term := range terms {
-		store, _ := wordOf(term)
-		if term.kind == kindExact || (term.kind == "in" && len(term.args) == 1) {
-			store = term.text()
-		}
+		isOneValue := (term.Kind == logsql.KindEqual || term.Kind == logsql.KindIn) && len(term.Args) == 1
 		switch {
-		case term.field == storeField && store != "" && d.store == rule.StoreAll:
-			d.store = store
+		case term.Field == storeField && isOneValue && d.store == rule.StoreAll:
+			d.store = term.Text()
 		case readsField(term, storeField):
 			return nil, unsupported(storeField + ":")
 		default:
@@ -177,10 +173,6 @@ func (d *document) readStoreTerm(terms []*filter) (others []*filter, err error) 
 		return nil, unsupported("by (" + storeField + ")")
 	}
 	return others, d.checkSettings()
-}
-
-func readsField(f *filter, field string) bool {
-	return f.field == field || slices.ContainsFunc(f.parts, func(part *filter) bool { return readsField(part, field) })
 }
 
 // readEvent returns the conditions for the chosen fields of an event, and the fields that could be chosen.

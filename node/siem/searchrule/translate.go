@@ -10,13 +10,27 @@ import (
 	"unicode"
 	"unicode/utf8"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 	"fengsui/internal/lazyregexp"
-	"fengsui/internal/netrange"
 	"fengsui/node/api"
-	"fengsui/node/storage/eventstore/logsql/syntax"
+	"fengsui/node/storage/eventstore/logsql"
 )
+
+// operator says how a node of a rule combines its parts.
+type operator int
+
+const (
+	opLeaf operator = iota // a single comparison
+	opAnd
+	opOr
+	opNot
+)
+
+var operatorsByKind = map[logsql.Kind]operator{logsql.KindAnd: opAnd, logsql.KindOr: opOr, logsql.KindNot: opNot}
+
+var escapedCharacter = lazyregexp.New(`\\(.)`)
 
 // condition is a node of a rule's detection. A leaf holds if its field matches one of its values.
 type condition struct {
@@ -76,91 +90,91 @@ func errNoCondition() error {
 }
 
 // translate converts the filter of a search into an equivalent condition.
-func translate(f *filter) (*condition, error) {
-	if f.op == opLeaf {
+func translate(f *logsql.Node) (*condition, error) {
+	if len(f.Parts) == 0 {
 		return translateLeaf(f)
 	}
-	parts := make([]*condition, len(f.parts))
-	for i, part := range f.parts {
+	parts := make([]*condition, len(f.Parts))
+	for i, part := range f.Parts {
 		var err error
 		parts[i], err = translate(part)
 		if err != nil {
 			return nil, err
 		}
 	}
-	return joinConditions(f.op, parts...), nil
+	return joinConditions(operatorsByKind[f.Kind], parts...), nil
 }
 
-func translateLeaf(f *filter) (*condition, error) {
-	if f.kind == kindUnknown || f.kind == kindTime || f.source == "*" {
-		return nil, unsupported(f.source)
+func translateLeaf(f *logsql.Node) (*condition, error) {
+	if f.Kind == logsql.KindOpaque || f.Kind == logsql.KindTime || f.Kind == logsql.KindAll {
+		return nil, unsupported(f.String())
 	}
-	if f.field != anyField {
-		if err := checkField(f.field); err != nil {
+	if f.Field != anyField {
+		if err := checkField(f.Field); err != nil {
 			return nil, err
 		}
 	}
 	if neverMatches(f) {
 		return nil, api.Problemf(api.CodeBadRequest,
 			"exclude a network with FIELD!=NETWORK, and an item of a list with -FIELD:=VALUE",
-			"the term %.200s never matches, because of how its field is stored", f.source)
+			"the term %.200s never matches, because of how its field is stored", f.String())
 	}
-	for _, text := range f.args {
+	for _, text := range f.Args {
 		if !utf8.ValidString(text) {
-			return nil, unsupported(f.source)
+			return nil, unsupported(f.String())
 		}
 		if strings.Contains(text, sealedMark) {
-			return nil, errConcealed(f.field)
+			return nil, errConcealed(f.Field)
 		}
 	}
 	translated := translateCondition(f)
 	if translated == nil {
-		return nil, unsupported(f.source)
+		return nil, unsupported(f.String())
 	}
 	return translated, nil
 }
 
 // translateCondition returns the condition for a leaf, or nil if there is no equivalent.
-func translateCondition(f *filter) *condition {
-	field, text := f.field, f.text()
-	if slices.Contains(f.args, "") {
+func translateCondition(f *logsql.Node) *condition {
+	field, text := f.Field, f.Text()
+	if slices.Contains(f.Args, "") {
 		return translateEmpty(f)
 	}
-	switch f.kind {
-	case kindPhrase, kindPrefix:
-		return translateWords(field, text, f.kind == kindPrefix)
+	switch f.Kind {
+	case logsql.KindPhrase, logsql.KindPrefix:
+		return translateWords(field, text, f.Kind == logsql.KindPrefix)
 	case "i", "i prefix":
-		return newLeaf(field, modifiersRegexp+"|i", wordsPattern(text, f.kind == "i prefix"))
+		return newLeaf(field, modifiersRegexp+"|i", wordsPattern(text, f.Kind == "i prefix"))
 	case "contains_any":
-		return translateEachWord(opOr, field, f.args)
+		return translateEachWord(opOr, field, f.Args)
 	case "contains_all":
-		return translateEachWord(opAnd, field, f.args)
-	case kindSubstring:
+		return translateEachWord(opAnd, field, f.Args)
+	case logsql.KindSubstring:
 		return newTextLeaf(field, "|contains|cased", text)
-	case kindExact, "in", kindExactPrefix, "json_array_contains_any":
+	case logsql.KindEqual, logsql.KindIn, logsql.KindEqualPrefix, "exact", "exact prefix", "json_array_contains_any":
 		return translateExact(f)
-	case kindRegexp:
+	case logsql.KindRegexp:
 		return translateRegexp(field, text)
-	case kindComparison:
-		return translateComparison(field, text, f.args[1])
-	case "range":
+	case logsql.KindOrder:
+		return translateComparison(field, f.Operator, text)
+	case logsql.KindRange:
 		return translateRange(f)
-	case "ipv4_range", "ipv6_range":
+	case logsql.KindIPv4Range, logsql.KindIPv6Range:
 		return translateAddresses(f)
 	}
 	return nil
 }
 
 // translateEmpty translates a filter with an empty text, which tests whether a field is present.
-func translateEmpty(f *filter) *condition {
+func translateEmpty(f *logsql.Node) *condition {
 	switch {
 	// The store fills an empty message with a placeholder.
-	case f.field == anyField || f.field == "message" || len(f.args) > 1:
+	case f.Field == anyField || f.Field == "message" || len(f.Args) > 1:
 		return nil
-	case f.kind == kindPrefix:
-		return newLeaf(f.field, "|exists", "true")
-	case f.kind == kindPhrase || f.kind == kindExact:
-		return newLeaf(f.field, "")
+	case f.Kind == logsql.KindPrefix:
+		return newLeaf(f.Field, "|exists", "true")
+	case f.Kind == logsql.KindPhrase || f.Kind == logsql.KindEqual:
+		return newLeaf(f.Field, "")
 	}
 	return nil
 }
@@ -218,19 +232,19 @@ func listItems(text string) []string {
 }
 
 // translateExact translates a comparison with whole values, or with their beginnings.
-func translateExact(f *filter) *condition {
-	_, isList := typeOf(f.field)
-	testsItems := f.kind == "json_array_contains_any"
-	hasListText := slices.ContainsFunc(f.args, func(text string) bool { return listItems(text) != nil })
+func translateExact(f *logsql.Node) *condition {
+	_, isList := typeOf(f.Field)
+	testsItems := f.Kind == "json_array_contains_any" || isList && (f.Kind == logsql.KindEqual || f.Kind == logsql.KindIn)
+	hasListText := slices.ContainsFunc(f.Args, func(text string) bool { return listItems(text) != nil })
 	if isList != testsItems || (hasListText && !testsItems) {
 		return nil
 	}
-	isPrefix := f.kind == kindExactPrefix
+	isPrefix := f.Kind == logsql.KindEqualPrefix || f.Kind == "exact prefix"
 	switch {
 	// A keyword matches anywhere in a value, so it needs anchors.
-	case f.field == anyField:
+	case f.Field == anyField:
 		leaf := newLeaf(anyField, modifiersRegexp)
-		for _, text := range f.args {
+		for _, text := range f.Args {
 			pattern := "^" + regexp.QuoteMeta(text)
 			if !isPrefix {
 				pattern += "$"
@@ -239,9 +253,9 @@ func translateExact(f *filter) *condition {
 		}
 		return leaf
 	case isPrefix:
-		return newTextLeaf(f.field, "|startswith|cased", f.args...)
+		return newTextLeaf(f.Field, "|startswith|cased", f.Args...)
 	}
-	return newTextLeaf(f.field, modifiersExact, f.args...)
+	return newTextLeaf(f.Field, modifiersExact, f.Args...)
 }
 
 func translateRegexp(field, pattern string) *condition {
@@ -286,7 +300,7 @@ var sizePattern = lazyregexp.New(`^(-?\d+(?:\.\d+)?)(?:([KMGT])(i?)B?)?$`)
 func parseNumber(text string) (string, bool) {
 	groups := sizePattern.FindStringSubmatch(text)
 	if groups == nil {
-		nanoseconds, isDuration := syntax.ParseDuration(text)
+		nanoseconds, isDuration := logsql.ParseDuration(text)
 		return strconv.FormatInt(nanoseconds, 10), isDuration
 	}
 	if groups[2] == "" {
@@ -304,16 +318,16 @@ func parseNumber(text string) (string, bool) {
 }
 
 // translateRange translates a range of numbers. A square bracket includes its end.
-func translateRange(f *filter) *condition {
-	first, last := rangeEnds(f)
+func translateRange(f *logsql.Node) *condition {
+	first, last := f.Text(), f.Args[len(f.Args)-1]
 	above, below := ">", "<"
-	if strings.HasPrefix(f.args[0], "[") {
+	if strings.HasPrefix(f.Operator, "[") {
 		above = ">="
 	}
-	if strings.HasSuffix(f.args[1], "]") {
+	if strings.HasSuffix(f.Operator, "]") {
 		below = "<="
 	}
-	lower, upper := translateComparison(f.field, above, first), translateComparison(f.field, below, last)
+	lower, upper := translateComparison(f.Field, above, first), translateComparison(f.Field, below, last)
 	if lower == nil || upper == nil {
 		return nil
 	}
@@ -321,27 +335,21 @@ func translateRange(f *filter) *condition {
 }
 
 // translateAddresses translates a range of addresses into the networks that make it up.
-func translateAddresses(f *filter) *condition {
-	firstText, lastText := rangeEnds(f)
-	first, firstErr := netip.ParseAddr(firstText)
-	last, lastErr := netip.ParseAddr(lastText)
-	if firstErr != nil || lastErr != nil || f.field == anyField || last.Less(first) {
+func translateAddresses(f *logsql.Node) *condition {
+	network, err := uservalue.ParseNetwork(strings.Join(f.Args, "-"))
+	if err != nil || f.Field == anyField {
 		return nil
 	}
+	first, last := network.First(), network.Last()
 	// A search also finds IPv4 addresses in an IPv6 range that covers their mapped forms.
 	lastMapped := netip.AddrFrom16(netip.AddrFrom4([4]byte{255, 255, 255, 255}).As16())
 	firstMapped := netip.AddrFrom16(netip.IPv4Unspecified().As16())
 	if first.Is6() && !lastMapped.Less(first) && !last.Less(firstMapped) {
 		return nil
 	}
-	leaf := newLeaf(f.field, "|cidr")
-	for first.IsValid() && !last.Less(first) {
-		network := netip.PrefixFrom(first, 0)
-		for network.Masked() != network || last.Less(netrange.Last(network)) {
-			network = netip.PrefixFrom(first, network.Bits()+1)
-		}
-		leaf.values = append(leaf.values, network.String())
-		first = netrange.Last(network).Next()
+	leaf := newLeaf(f.Field, "|cidr")
+	for _, prefix := range network.Prefixes() {
+		leaf.values = append(leaf.values, prefix.String())
 	}
 	return leaf
 }

@@ -17,7 +17,6 @@ import (
 	"fengsui/node/infra/terminal/localize"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/alertcodec"
-	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -170,7 +169,7 @@ func alertWarnings(ctx context.Context, c *api.Client, expr string) []logsql.War
 	ctx, cancel := context.WithTimeout(ctx, time.Second)
 	defer cancel()
 	// Expand parses and rewrites the expression as a search would. The callback reports whether a field is unknown.
-	return records.Expand(expr).Warnings(func(name string) bool {
+	return logsql.ExpandFor(logsql.Alerts, expr).Warnings(func(name string) bool {
 		page, err := c.Alerts(ctx, api.AlertFilter{Expr: logsql.HasField(name), Limit: 1, Newest: true})
 		return err == nil && len(page.Alerts) == 0 && page.Unreadable == 0
 	})

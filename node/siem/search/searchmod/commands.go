@@ -27,9 +27,9 @@ func queryCommand() command.Command {
 			"[--count | --top FIELD | --rare FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
 		Summary: "search alerts, flows and logs of this site and those below it, and see who answered",
 		Help: `QUERY is LogsQL: a word is searched for everywhere, 'source.ip:=10.0.0.7 destination.port:>1024' in fields (docs/fields.md lists them),
-'*' matches all. docs/en/search.md explains it with examples. Alerts can also be chosen as 'severity=1 and src_ip=10.0.0.0/8'
-(docs/en/compatibility.md). --in chooses what is searched: alerts, events (flows, transactions,
-files), logs, or all three together.
+'*' matches all. docs/en/search.md explains it with examples. Comparisons such as 'severity=1 src_ip=10.0.0.0/8' may be mixed in.
+--explain shows how the query was read, as an empty result does by itself.
+--in chooses what is searched: alerts, events (flows, transactions, files), logs, or all three together.
 
 Rows go to standard output, the newest first. Which sites answered, were late or were offline goes to standard error (with --json both are in one
 object; -o prints the rows). Instead of rows, --count gives their number, --top the most frequent values of a field,
@@ -156,6 +156,7 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 
 func runQuery(ctx context.Context, e command.Env, args []string) error {
 	f := newQueryFlags(e)
+	explain := f.Bool("explain", false, "show how the query was read")
 	const wantedArgs = "a query; '*' matches all"
 	if err := f.ParseArgs(args, 0, -1, wantedArgs); err != nil { // any number of arguments
 		return err
@@ -175,6 +176,9 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		if err := f.applySavedSearch(ctx, c, &request); err != nil {
 			return err
 		}
+	}
+	if *explain && (*f.format != "" || *f.deferFor != 0) {
+		return command.Usagef("--explain goes with neither --format nor --defer")
 	}
 	if *f.format != "" {
 		return f.export(ctx, c, request)
@@ -209,6 +213,10 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	// that case.
 	if err == nil && e.Format() != "" && !request.Count {
 		err = showSites(e, &request, &result)
+	}
+	isEmpty := result.Matched == 0 && !*f.JSON && request.Expr != everyRecord
+	if result.Reading != "" && (*explain || isEmpty) {
+		e.Notef("read as: %s\n", result.Reading)
 	}
 	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
 		err = incompleteError(&result)

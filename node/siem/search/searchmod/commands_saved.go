@@ -8,6 +8,8 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/search"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 func searchSaveCommand() command.Command {
@@ -177,8 +179,11 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 	case r.Expr == "":
 		r.Expr = s.Expr
 	// A query without a pipe is only a filter, so another filter can be added to it.
-	case s.Expr != "" && !strings.Contains(s.Expr, "|"):
-		r.Expr = "(" + s.Expr + ") " + r.Expr
+	case !search.HasPipes(s.Store, s.Expr):
+		r.Expr, err = logsql.Narrow(s.Store, s.Expr, r.Expr)
+		if err != nil {
+			return command.Usagef("%v", err)
+		}
 	default:
 		return command.Usagef("%q already contains an aggregation: run it without a further query", s.Name)
 	}

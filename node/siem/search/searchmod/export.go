@@ -166,7 +166,7 @@ func (m *Module) writeEvents(
 		seals = seals.WithoutRaw()
 	}
 	// Parse the query to learn whether it has pipes. Expand first corrects its punctuation and widens its search terms.
-	parsed, err := logsql.Parse(logsql.Expand(r.Expr).Text, time.Now(), nil)
+	parsed, err := logsql.Parse(logsql.ExpandFor(r.Store, r.Expr).Text, time.Now(), nil)
 	if err != nil {
 		return err
 	}

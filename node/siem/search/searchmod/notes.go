@@ -10,11 +10,26 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/storage/eventstore/groups"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 const maskedValuesText = "some values are masked or encrypted, so equal values at different sites may be counted separately"
 
 const perNodeText = "each node of this site ran the pipes on its own events: orders, limits and totals hold per node"
+
+const oldSiteText = "this site is not included: it, or a site on the way to it, runs an earlier release that cannot answer this query"
+
+func needsLaterRelease(s *wire.SiteAnswer) bool {
+	return strings.Contains(s.GetText(), logsql.NeedsLaterRelease)
+}
+
+// reasonOf returns why a site has not answered in full.
+func reasonOf(s *wire.SiteAnswer) string {
+	if needsLaterRelease(s) {
+		return oldSiteText
+	}
+	return s.GetText()
+}
 
 // addNotes marks a result as approximate, if there are notes.
 func addNotes(result *api.QueryResult, notes ...api.QueryNote) {
@@ -26,11 +41,11 @@ func addNotes(result *api.QueryResult, notes ...api.QueryNote) {
 func answerNotes(answer *query.Answer, q *wire.Query) []api.QueryNote {
 	var notes []api.QueryNote
 	for _, s := range answer.Sites {
-		if s.GetCode() == wire.CodeVersion {
+		if s.GetCode() == wire.CodeVersion || needsLaterRelease(s) {
 			notes = append(notes, api.QueryNote{
 				Code: "old_site",
 				Site: s.GetSite(),
-				Text: "this site is not included: it, or a site on the way to it, runs an earlier release that cannot answer this query",
+				Text: oldSiteText,
 			})
 		}
 	}

@@ -1,6 +1,7 @@
 package searchmod
 
 import (
+	"cmp"
 	"context"
 	"encoding/hex"
 	"encoding/json"
@@ -66,12 +67,16 @@ func (m *Module) Query(ctx context.Context, r api.QueryRequest) (api.QueryResult
 	if searchesLogs(r.Store) {
 		m.AuditSearch(ctx, "searched for", &r)
 	}
+	typed := r.Expr
 	m.resolveLabels(ctx, &r)
 	out, err := m.runQuery(ctx, r)
-	if err == nil {
-		out.Warnings = m.warnings(ctx, &r, &out)
+	if err != nil {
+		// resolveLabels may have moved the position of a mistake.
+		_, typedErr := encodeSearch(r.Store, typed)
+		return out, cmp.Or(typedErr, err)
 	}
-	return out, err
+	out.Warnings = m.warnings(ctx, &r, &out)
+	return out, nil
 }
 
 func searchesLogs(store string) bool { return store == search.Logs || store == search.All }
@@ -124,6 +129,10 @@ func (m *Module) runQueryWith(
 	r api.QueryRequest,
 	ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {
+	encoded, err := encodeSearch(r.Store, r.Expr)
+	if err != nil {
+		return api.QueryResult{}, err
+	}
 	limits, callerKey := limitsFor(api.CallerOf(ctx))
 	release, ok := m.concurrency.Acquire(callerKey, limits.Concurrent)
 	if !ok {
@@ -135,7 +144,7 @@ func (m *Module) runQueryWith(
 	r.Limit = min(r.Limit, limits.Rows)
 	q := &wire.Query{
 		Asker:       m.Site.String(),
-		Expr:        expandedExpr(&r),
+		Expr:        encoded.Text,
 		Scope:       m.Site.String(),
 		Limit:       uint32(r.Limit),
 		BudgetBytes: wire.QueryBytesMax,
@@ -200,6 +209,7 @@ func (m *Module) runQueryWith(
 	}
 	if !q.Grouped {
 		out := resultOf(answer, q)
+		out.Reading = encoded.Reading
 		if search.IsComputedPerNode(q, hasOtherStores) {
 			addNotes(&out, api.QueryNote{Code: "per_node", Text: perNodeText})
 		}
@@ -210,6 +220,7 @@ func (m *Module) runQueryWith(
 		return api.QueryResult{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	out := resultOf(answer, q)
+	out.Reading = encoded.Reading
 	addNotes(&out, statisticsNotes(notes)...)
 	return out, nil
 }
@@ -307,7 +318,7 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 			Status:   statusNames[s.GetCompleteness()],
 			Rows:     s.GetMatched(),
 			Elapsed:  time.Duration(s.GetTookMs()) * time.Millisecond,
-			Reason:   s.GetText(),
+			Reason:   reasonOf(s),
 			FromCopy: fromCopy,
 			CopyRows: copied,
 			TimedOut: s.GetCode() == wire.CodeDeadline, // the status may be "partial" or "late"

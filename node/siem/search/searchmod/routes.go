@@ -89,6 +89,7 @@ func QueryRoutes(router *api.Router, deferred *Module, queries QueryService, sav
 		}
 		return queries.Query(ctx, in.Body)
 	})
+	api.Handle(router, tag, CompleteQuery, completeQuery)
 	api.Handle(router, tag, Unmask, func(ctx context.Context, in *api.Body[UnmaskRequest]) (Unmasked, error) {
 		return queries.Unmask(ctx, in.Body)
 	})

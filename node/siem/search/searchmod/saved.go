@@ -7,6 +7,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/siem/savedsearch"
+	"fengsui/node/storage/eventstore/logsql"
 	"fengsui/node/storage/schema"
 )
 
@@ -20,14 +21,30 @@ func (m *Module) savedSearches() *savedsearch.Service {
 	}
 }
 
+// storedSearch is the body of a saved search in the ledger.
+type storedSearch struct {
+	SavedSearch
+	Syntax int `json:"syntax,omitempty"` // logsql.Revision
+}
+
+// decodeSavedSearch reads the body of a saved search, which an earlier release may have written.
+func decodeSavedSearch(body []byte) (SavedSearch, error) {
+	var stored storedSearch
+	err := json.Unmarshal(body, &stored)
+	if stored.Syntax == 0 {
+		stored.Expr = logsql.PreserveMeaning(stored.Store, stored.Expr)
+	}
+	return stored.SavedSearch, err
+}
+
 // Saved lists the caller's saved searches, and the shared ones.
 func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 	me := accountOf(ctx)
 	list, err := m.savedSearches().List(me)
 	out := []SavedSearch{}
 	for _, s := range list {
-		var one SavedSearch
-		if err := json.Unmarshal(s.Body, &one); err != nil {
+		one, err := decodeSavedSearch(s.Body)
+		if err != nil {
 			return nil, err
 		}
 		one.ID = s.ID
@@ -42,8 +59,11 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 
 // Save stores a search that the caller owns.
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
+	if _, err := logsql.Read(s.Store, s.Expr); err != nil {
+		return s, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
 	// The body omits ID, Name and Shared, which are stored separately, and Mine, which depends on who lists the search.
-	stored := s
+	stored := storedSearch{SavedSearch: s, Syntax: logsql.Revision}
 	stored.ID = ""
 	stored.Name = ""
 	stored.Shared = false

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/cascade/wire"
@@ -20,14 +21,37 @@ const (
 	everyRecord       = "*"
 )
 
-// expandedExpr returns the query text that is sent to all sites. search.Expand rewrites the typed query here, so that
-// sites with older releases find the same rows. A query that has an error, or would grow too long, is sent as typed,
-// and each site parses it itself.
-func expandedExpr(r *api.QueryRequest) string {
-	if expanded := logsql.AlignTimeBuckets(search.Expand(r.Store, r.Expr).Text); len(expanded) <= wire.QueryExprBytesMax {
-		return expanded
+// encodeSearch checks a search, and returns the form in which it is sent to all sites.
+func encodeSearch(store, expr string) (logsql.Encoded, error) {
+	encoded, err := logsql.Encode(store, expr, wire.QueryExprBytesMax)
+	if err != nil {
+		return encoded, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
-	return logsql.AlignTimeBuckets(logsql.ReplaceLabels(r.Expr))
+	return encoded, nil
+}
+
+// warnOfEarlierReleases names the sites that have looked for the words of a search in fewer fields.
+func (m *Module) warnOfEarlierReleases(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
+	if !slices.ContainsFunc(result.Sites, func(s api.SiteAnswer) bool { return s.Site != m.Site.String() }) {
+		return nil
+	}
+	if encoded, err := encodeSearch(r.Store, r.Expr); err != nil || !encoded.IsNarrowerBefore {
+		return nil
+	}
+	// Only earlier releases refuse this search. Its time range holds no alerts.
+	probe := api.QueryRequest{Expr: "gid=0 message:*", Scope: r.Scope, Until: time.Unix(1, 0), Count: true, Deadline: r.Deadline}
+	answer, err := m.runQuery(ctx, probe)
+	var sites []string
+	for _, note := range answer.Notes {
+		sites = append(sites, note.Site)
+	}
+	if err != nil || len(sites) == 0 {
+		return nil
+	}
+	list := strings.Join(sites, ", ")
+	text := fmt.Sprintf("sites of earlier releases (%s) have looked for the words in fewer fields; "+
+		"write event.severity in place of severity to search all", list)
+	return []api.QueryWarning{{Code: "fewer_fields", Term: list, Text: text}}
 }
 
 // resolveLabels decides which fields the Chinese names in a request mean. A name stands for a standard field, unless
@@ -40,13 +64,14 @@ func (m *Module) resolveLabels(ctx context.Context, r *api.QueryRequest) {
 		return n > 0
 	}
 	r.Expr = logsql.QuoteLabels(r.Expr, isOwnField)
-	if field, isLabel := logsql.FieldOfLabel(r.Top); isLabel && !isOwnField(r.Top) {
+	if field, isLabel := logsql.FieldOfName(r.Top); isLabel && !isOwnField(r.Top) {
 		r.Top = field
 	}
 }
 
 // warnings returns the reasons why a result may differ from the one intended.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
+	list := m.warnOfEarlierReleases(ctx, r, result)
 	until := time.Now().Add(fieldProbeTimeout)
 	// A field is lacking if no returned event has it, and a further query finds it nowhere in the scope.
 	lacks := func(name string) bool {
@@ -56,13 +81,12 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 		n, ok := m.countMatches(ctx, api.QueryRequest{Store: r.Store, Scope: r.Scope}, logsql.HasField(name), until)
 		return ok && n == 0
 	}
-	var list []api.QueryWarning
-	expanded := search.Expand(r.Store, r.Expr)
+	expanded := logsql.ExpandFor(r.Store, r.Expr)
 	// r.Top names a field whose most frequent values were requested. If there are none, the field may not exist, so
 	// check it like the fields in the query.
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(expanded.UnknownFields, r.Top) {
 		expanded.UnknownFields = append(expanded.UnknownFields,
-			search.Expand(r.Store, logsql.HasField(r.Top)).UnknownFields...)
+			logsql.ExpandFor(r.Store, logsql.HasField(r.Top)).UnknownFields...)
 	}
 	for _, w := range expanded.Warnings(lacks) {
 		list = append(list, api.QueryWarning(w))
@@ -100,7 +124,7 @@ func listUnprovenFields(r *api.QueryRequest, result *api.QueryResult, expanded l
 		}
 	}
 	if r.Top != "" && len(result.Top) == 0 && !slices.Contains(names, r.Top) {
-		names = append(names, search.Expand(r.Store, logsql.HasField(r.Top)).Fields...)
+		names = append(names, logsql.ExpandFor(r.Store, logsql.HasField(r.Top)).Fields...)
 	}
 	return slices.DeleteFunc(names, func(name string) bool { return showsField(r, result, name) })
 }
@@ -109,7 +133,7 @@ func listUnprovenFields(r *api.QueryRequest, result *api.QueryResult, expanded l
 func findTimeRange(r *api.QueryRequest, expr string) (since, until time.Time) {
 	since, until = r.Since, r.Until
 	parsed, err := logsql.Parse(expr, time.Now(), nil)
-	if err != nil { // alerts have a second language
+	if err != nil {
 		return since, until
 	}
 	if from := time.Unix(0, parsed.From); parsed.From > 0 && from.After(since) {

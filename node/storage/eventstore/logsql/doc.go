@@ -1,8 +1,21 @@
 // Package logsql implements the search language. It is LogsQL, the language of the event store's engine (VictoriaLogs),
-// and is parsed by the engine's own parser, even on nodes where no engine runs.
+// with comparisons such as dest_port=80, Chinese names of fields and full-width punctuation.
 //
-// Parse validates a query and rewrites it for the engine. ParseFilter compiles a query without pipes into a Filter,
-// which evaluates events in memory. Both support these extensions to LogsQL:
+// [Read] is the one parser of typed searches. Queries, charts, hunts, completion and rules use its tree.
+//
+//	search     = [ or ] { "|" pipe }
+//	or         = and { ( "or" | "||" | "或" ) and }
+//	and        = operand { [ "and" | "&&" | "且" ] operand }
+//	operand    = ( "not" | "!" | "-" | "非" ) operand | "(" or ")" | name ":" operand | comparison | condition
+//	comparison = name ( "=" | "!=" | "<" | "<=" | ">" | ">=" | "~" | "!~" | "=~" ) value | name [ "not" ] "in" list
+//	condition  = a word, or another filter of LogsQL
+//
+// The meaning of a term depends on the store and on the negations around it, and never on other terms. The engine checks
+// the arguments of functions and pipes.
+//
+// [ExpandFor] translates the tree into plain LogsQL, and [Encode] chooses the form that is sent to other sites. [Parse]
+// rewrites plain LogsQL for the engine, and [ParseFilter] compiles it for events in memory. Plain LogsQL has these
+// extensions in every release:
 //
 //	word                       is searched in every field, not only in the message
 //	message:…                  is the engine's _msg
@@ -10,12 +23,7 @@
 //	event.severity:>=高危       is 3; 低危 中危 高危 危急, or low medium high critical
 //	tags:=x, tags:in(x, y)     on a list field, matches if any item does
 //
-// The rewriting works on the tokens before the first "|"; the rest goes to the engine unchanged. An Error gives the
-// character at which the parser stopped.
-//
-// User input goes through Expand first. It translates Chinese words and names of fields, case-insensitive words,
-// networks, field=value and full-width punctuation into plain LogsQL. Indexed rewrites an expanded query again for this
-// node's engine, so that case-insensitive words can use its bloom filters.
+// [Indexed] rewrites an expanded query for this node's engine, so that case-insensitive words can use its bloom filters.
 //
 // ParsePlan divides a query with statistics into the part that each site runs and the part that runs on the merged
 // groups. RunPipes evaluates pipes in memory.

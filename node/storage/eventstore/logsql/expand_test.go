@@ -147,7 +147,7 @@ func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	if near, far := NearestField("sorce.ip"), NearestField("qqqq"); near != "source.ip" || far != "" {
 		t.Errorf("nearest: %q and %q", near, far)
 	}
-	for q, column := range map[string]int{"source.ip=1 (b": 14, "a：b （c": 6, `a"b"`: 2} {
+	for q, column := range map[string]int{"source.ip=1 (b": 13, "a：b （c": 5, `a"b"`: 2} {
 		var e *Error
 		if !errors.As(Expand(q).Err, &e) || e.Column != column || strings.Contains(e.Reason, "*") {
 			t.Errorf("%s: %v; want column %d", q, e, column)
@@ -166,8 +166,16 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 			return not + "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
 		}
 		w := pick(words...)
-		return not + pick("", "", "message:", "message:!", "source.ip:", "*:", "source.ip ") +
-			pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
+		field := pick("", "", "message:", "message:!", "source.ip:", "*:")
+		value := pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
+		switch {
+		case field != "":
+		case strings.HasPrefix(value, "2001:"): // the engine would take 2001 for a field
+			value = `"` + w + `"`
+		case strings.Contains(value, "=") || strings.HasPrefix(value, "in "): // after a word, it would be a comparison
+			value = "(" + value + ")"
+		}
+		return not + field + value
 	}
 	var rows []*Row
 	for range 30 {
@@ -214,11 +222,13 @@ func FuzzExpand(f *testing.F) {
 		f.Add(s)
 	}
 	f.Fuzz(func(t *testing.T, s string) {
-		_, before := Parse(s, now(), nil)
 		x := Expand(s)
 		Indexed(x.Text, now(), nil)
-		if _, after := Parse(x.Text, now(), nil); before == nil && (x.Err != nil || after != nil) {
-			t.Fatalf("%q is a query, but not when expanded: %v, %v", s, x.Err, after)
+		if x.Search == nil {
+			return
+		}
+		if _, err := readPlain(x.Text); err != nil {
+			t.Fatalf("%q is expanded to %q: got %v, want plain LogsQL", s, x.Text, err)
 		}
 	})
 }

@@ -21,40 +21,63 @@ const indexedWordsMax = 4
 // The returned query uses WordsField, which must stay hidden from users. ok is therefore false if the user's query
 // could read or match that field. It is also false if the bloom filters cannot help.
 func Indexed(text string, now time.Time, sealed Sealed) (query string, ok bool) {
-	// The Text of an Expansion quotes the user's input in its first line, from which OriginalInput recovers it.
-	original := OriginalInput(text)
-	expansion := Expand(original)
-	// Give up if Expand changed nothing, or if text was expanded by another release that expands differently.
-	if original == text || expansion.Text != text {
+	if !isExpanded(text) {
 		return "", false
 	}
-	// Expand the query's filters again. With useIndex, the expander adds a bloomPrefilter to the terms that allow one.
-	e := &expander{
-		rewriter:    rewriter{src: expansion.Normalized, tokens: tokenize(expansion.Normalized)},
-		validSource: expansion.valid, // the meaning of a query that is already valid LogsQL must be kept
-		widen:       true,
-		useIndex:    true,
-	}
-	e.expandFilters()
-	if !e.addedPrefilter {
+	s, err := readPlain(text)
+	tokens := tokenize(text)
+	if err != nil || slices.ContainsFunc(tokens, mayAccessWordsField) || !hasOnlyPlainPipes(tokens) {
 		return "", false
 	}
-	mayExposeWordsField := e.mayMatchWordsField ||
-		slices.ContainsFunc(e.tokens, mayAccessWordsField) ||
-		!hasOnlyPlainPipes(e.tokens)
-	if mayExposeWordsField {
+	var index indexer
+	index.addLookups(s.Filter)
+	if index.lookups == 0 || index.mayMatchWordsField {
 		return "", false
 	}
-	rewritten := e.out.String()
-	// Insert a pipe that deletes WordsField between the filters and the user's pipes, so that the field is not in the
-	// results. The expander has stopped at the token where the user's pipes begin, and they were copied unchanged.
-	// Their start is therefore as far from the end of the rewritten query as from the end of the source.
-	pipesStart := len(rewritten) - len(expansion.Normalized) + e.current().start
-	q, err := Parse(rewritten[:pipesStart]+"\n| delete "+WordsField+" "+rewritten[pipesStart:], now, sealed)
+	q, err := Parse(s.Filter.String()+"\n| delete "+WordsField+s.formatPipes(), now, sealed)
 	if err != nil { // the query has grown too long or too deeply nested
 		return "", false
 	}
 	return q.Text, true
+}
+
+// indexer adds lookups in the bloom filters to an expanded tree.
+type indexer struct {
+	lookups int
+	// mayMatchWordsField is set if a filter applies to several fields and is not plain text.
+	mayMatchWordsField bool
+}
+
+func (x *indexer) addLookups(n *Node) {
+	if isWidenedWord(n) {
+		word := n.Parts[0]
+		_, isNetwork := networkOf(word.Text())
+		if lookup := bloomPrefilter(word.Text(), word.Kind == KindPrefix); lookup != "" && !isNetwork {
+			n.Parts[1] = join(KindAnd, &Node{Kind: KindOpaque, source: lookup}, n.Parts[1])
+			x.lookups++
+		}
+		return
+	}
+	for _, part := range n.Parts {
+		x.addLookups(part)
+	}
+	if len(n.Parts) > 0 || n.Kind == KindAll || strings.HasPrefix(n.source, "{") {
+		return
+	}
+	isPlainText := slices.Contains([]Kind{KindPhrase, KindPrefix, KindEqual, KindEqualPrefix}, n.Kind) && strings.TrimSpace(n.Text()) != ""
+	if isWildcard(n.Field) || n.Field == "" && !isPlainText {
+		x.mayMatchWordsField = true
+	}
+}
+
+// isWidenedWord reports whether n is the expansion of a word without a field.
+func isWidenedWord(n *Node) bool {
+	if n.Kind != KindOr {
+		return false
+	}
+	word := n.Parts[0]
+	isWord := word.Field == "" && (word.Kind == KindPhrase || word.Kind == KindPrefix)
+	return isWord && new(expander).widen(word, polarity{}).String() == n.String()
 }
 
 // mayAccessWordsField reports whether t could name WordsField, which begins with "_stream", or match the hashes in it,

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"net/netip"
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -24,7 +23,7 @@ const (
 )
 
 // ipv6InText returns a LogsQL filter that matches text containing an address of the network, in any notation.
-func ipv6InText(p netip.Prefix) string {
+func ipv6InText(field string, p netip.Prefix) *Node {
 	var groups [8]string
 	var canBeZero [8]bool // the group can be 0, so "::" can replace it
 	bytes := p.Addr().As16()
@@ -56,12 +55,12 @@ func ipv6InText(p netip.Prefix) string {
 		}
 	}
 	// A cheap substring filter runs before the pattern. It includes the first group if that is fixed and not zero.
-	prefilter := substring(":")
+	prefilter := newTerm(KindSubstring, field, ":")
 	if p.Bits() >= 16 && !canBeZero[0] {
 		first, _, _ := strings.Cut(p.Addr().String(), ":")
-		prefilter = caseInsensitivePrefilter(first + ":")
+		prefilter = caseInsensitivePrefilter(field, first+":")
 	}
-	return "(" + prefilter + " ~" + strconv.Quote(beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6) + ")"
+	return newPrefilteredRegexp(prefilter, field, beforeIPv6+"(?:"+strings.Join(forms, "|")+")"+afterIPv6)
 }
 
 // groupPattern returns a pattern for the 16-bit groups whose first bits are those of value, with or without leading

@@ -41,14 +41,24 @@ func FieldOfLabel(label string) (field string, ok bool) {
 	return field, ok
 }
 
+// FieldOfName returns the field that has a Chinese name or a short one, such as source.ip for src_ip.
+func FieldOfName(name string) (field string, ok bool) {
+	if field, ok := FieldOfLabel(name); ok {
+		return field, true
+	}
+	return fieldOfShortName(name)
+}
+
 // ReplaceLabels returns a query in which fields have their own names instead of their Chinese ones. A quoted name
 // stays, because a sender's own field may be called so.
-func ReplaceLabels(query string) string { return replaceLabels(query).out.String() }
+func ReplaceLabels(query string) string {
+	return rewriteLabels(query, Logs, nil /* isOwnField */).out.String()
+}
 
 // QuoteLabels returns a query in which the Chinese names that isOwnField accepts are quoted, so that they mean a
 // sender's own fields. The other names stay.
 func QuoteLabels(query string, isOwnField func(name string) bool) string {
-	return rewriteLabels(query, isOwnField).out.String()
+	return rewriteLabels(query, Logs, isOwnField).out.String()
 }
 
 // labelReplacer rewrites a query for ReplaceLabels and QuoteLabels.
@@ -59,16 +69,16 @@ type labelReplacer struct {
 	// takesNames is set in a pipe whose words are names of fields. Elsewhere a name needs an operator after it.
 	takesNames bool
 	inPipes    bool
+	// isAlerts is set if pipes may use short names. Only alerts have no own fields that could be called so.
+	isAlerts bool
 	// computed holds the names that pipes have given to their own columns, such as 次数 in "count() 次数".
 	computed []string
 }
 
-func replaceLabels(src string) *rewriter { return rewriteLabels(src, nil /* isOwnField */) }
-
-func rewriteLabels(src string, isOwnField func(name string) bool) *rewriter {
-	r := &labelReplacer{rewriter: rewriter{src: src}, isOwnField: isOwnField}
-	if len(src) <= textMax && hasHan(src) {
-		r.tokens = tokenize(src)
+func rewriteLabels(src, store string, isOwnField func(name string) bool) *rewriter {
+	r := &labelReplacer{rewriter: rewriter{cursor: cursor{src: src}}, isOwnField: isOwnField, isAlerts: store == Alerts || store == ""}
+	if len(src) <= textMax && (hasHan(src) || r.isAlerts && strings.ContainsAny(src, "|｜")) {
+		r.tokens = tokenizeInput(src)
 	}
 	for r.pos < len(r.tokens) {
 		r.readNext()
@@ -84,7 +94,7 @@ func (r *labelReplacer) readNext() {
 		r.inPipes = true
 		r.takesNames = r.peek(1).is("stats", "by", "running_stats", "total_stats", "sort", "order", "top", "uniq",
 			"first", "last", "fields", "keep", "delete", "del", "drop", "rm", "rename", "mv", "copy", "cp", "math",
-			"eval", "unroll", "field_values")
+			"eval", "unroll", "field_values", "table", "count")
 		r.pos++
 	case t.is("if") && r.takesNames && r.peek(1).is("(", "（"):
 		r.pos++
@@ -138,7 +148,7 @@ func (r *labelReplacer) replaceLabel() bool {
 	}
 	start, end := r.current().start, r.peek(length-1).end
 	label := r.src[start:end]
-	if r.takesNames && r.peek(-1).is("as", ")", "）") {
+	if r.inPipes && r.peek(-1).is("as") || r.takesNames && r.peek(-1).is(")", "）") {
 		r.computed = append(r.computed, label)
 	}
 	if r.inPipes && (slices.Contains(r.computed, label) || strings.Contains(r.src, "<"+label+">")) {
@@ -181,10 +191,10 @@ func (r *labelReplacer) mayBeginName() bool {
 	switch before := r.peek(-1); {
 	case before.is(":", "：", "=", "＝", "!=", "~"):
 		return false
-	case r.current().spaceBefore, before.is("|", "｜"):
+	case r.current().spaceBefore, before.is("|", "｜", "||", "｜｜", "&&", "＆＆", "\u200b", "\ufeff"):
 		return true
 	case before.is("-", "!", "！", "(", "（"):
-		continuesText := r.pos > 1 && !before.spaceBefore && r.peek(-2).isWord() && !r.peek(-2).is("not", "and", "or", "if")
+		continuesText := r.pos > 1 && !before.spaceBefore && r.peek(-2).isWord() && !r.peek(-2).is("not", "and", "or", "if", "非", "且", "或")
 		return r.takesNames || !continuesText
 	}
 	return r.takesNames && !r.peek(-1).is(".")
@@ -199,6 +209,13 @@ func (r *labelReplacer) matchLabel() (field string, length int) {
 			return field, length
 		}
 	}
+	// Computed columns are often called count, id or time.
+	isWholeName := r.peek(1).spaceBefore || !r.peek(1).is(".", "(", "-", "*")
+	if r.inPipes && r.isAlerts && isWholeName && !r.current().is("count", "id", "time") {
+		if field, ok := fieldOfShortName(r.current().text); ok {
+			return field, 1
+		}
+	}
 	return "", 0
 }
 
@@ -210,7 +227,9 @@ func (r *labelReplacer) isCondition(start int) bool {
 	}
 	operator := r.tokens[start]
 	isNotEqual := operator.is("!", "！") && r.tokens[start+1].is("=", "＝")
-	if !isNotEqual && !operator.is(":", "：", "=", "＝", "!=", ">", "＞", "<", "＜") {
+	isList := operator.is("in") && bracketDepthChange(r.tokens[start+1]) > 0 || operator.is("not") && r.tokens[start+1].is("in")
+	isOperator := slices.Contains([]string{":", "=", "!=", ">", "<", ">=", "<=", "~", "!~", "=~"}, toASCII(operator))
+	if !isNotEqual && !isList && !isOperator {
 		return false
 	}
 	if !operator.is("：") {

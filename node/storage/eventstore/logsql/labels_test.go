@@ -76,8 +76,8 @@ func TestLabelledQueriesMatchAndAreSentWithoutLabels(t *testing.T) {
 
 func TestMistakesAfterLabelsKeepTheirColumns(t *testing.T) {
 	var got *Error
-	if err := Expand("源地址=1 (b").Err; !errors.As(err, &got) || got.Column != 8 {
-		t.Errorf("got %v, want an error in column 8", err)
+	if err := Expand("源地址=1 (b").Err; !errors.As(err, &got) || got.Column != 7 {
+		t.Errorf("got %v, want an error in column 7", err)
 	}
 	if got := NearestField("原地址"); got != "source.ip" {
 		t.Errorf("got the nearest field %q, want source.ip", got)

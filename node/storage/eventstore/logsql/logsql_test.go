@@ -129,7 +129,7 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 		}
 		parsed++
 		got, err := ParseFilter(text, now())
-		if err != nil || got.timeFilter == nil && got.filter.String() != want.String() {
+		if err != nil || got.filter.String() != want.String() {
 			t.Fatalf("%s: %v, want %s (%v)", text, got, want, err)
 		}
 	}

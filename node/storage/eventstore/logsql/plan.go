@@ -45,8 +45,9 @@ type Plan struct {
 
 // Key is a field by which rows are grouped.
 type Key struct {
-	Name string
-	Text string // as in a by clause, with its bucket and offset
+	Name   string
+	Bucket string // such as 1h or /24, without its offset
+	Text   string // as in a by clause, with its bucket and offset
 }
 
 // Function is one result of a stats pipe.
@@ -161,16 +162,23 @@ func (p *Plan) addPipe(pipe phrase) error {
 // parseKeys reads the by clause of a pipe, and returns what follows it.
 func (p *Plan) parseKeys(pipe phrase) (rest phrase, err error) {
 	list, rest := pipe.cutParentheses()
-	for _, item := range list.split(",") {
-		field, _, _ := item.cut(":")
-		name := field.fieldName()
-		isRepeated := slices.ContainsFunc(p.Keys, func(k Key) bool { return k.Name == name })
-		if isRepeated || len(p.Keys) == planKeysMax || strings.HasSuffix(name, "*") {
+	for _, key := range parseKeyList(list) {
+		isRepeated := slices.ContainsFunc(p.Keys, func(k Key) bool { return k.Name == key.Name })
+		if isRepeated || len(p.Keys) == planKeysMax || isWildcard(key.Name) {
 			return rest, &NotMergeableError{Part: "by (" + list.text() + ")"}
 		}
-		p.Keys = append(p.Keys, Key{Name: name, Text: item.text()})
+		p.Keys = append(p.Keys, key)
 	}
 	return rest, nil
+}
+
+func parseKeyList(list phrase) (keys []Key) {
+	for _, item := range list.split(",") {
+		field, bucket, _ := item.cut(":")
+		bucket, _, _ = bucket.cut("offset")
+		keys = append(keys, Key{Name: field.fieldName(), Bucket: bucket.fieldName(), Text: item.text()})
+	}
+	return keys
 }
 
 // parseStats reads `stats [by (…)] function, …`.

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 )
@@ -28,18 +29,16 @@ func TestPlanNamesTheFieldsThatPipesRead(t *testing.T) {
 	}
 }
 
-func TestBindField(t *testing.T) {
+func TestConditionsOnTheStoreAreDecidedForEachStore(t *testing.T) {
 	for query, want := range map[string]string{
-		`store:=logs x`:                   "(*) x",
-		`-store:"logs" or (store=events)`: "-(*) or ((!*))",
-		`store!=logs store:in(a, logs)`:   "(!*) (*)",
+		`store:=logs a:=x`:                "* a:=x",
+		`-store:"logs" or (store=events)`: "(!* or !*)",
+		`store!=logs store:in(a, logs)`:   "!* *",
+		`数据类别：日志 store:(events or logs)`:  "* (!* or *)",
 
-		`my.store:x my-store:x a:store store "store:x" | filter store:x`: "",
+		`my.store:=x a:=store ="store:x" | filter store:x`: "my.store:=x a:=store =\"store:x\"\n| filter store:x",
 	} {
-		if want == "" {
-			want = query
-		}
-		if got := BindField(query, "store", "logs"); got != want {
+		if _, got, _ := strings.Cut(ExpandPart(Logs, query), "\n"); got != want {
 			t.Errorf("%s: got %s, want %s", query, got, want)
 		}
 	}
@@ -54,7 +53,7 @@ func FuzzParsePlan(f *testing.F) {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, text string) {
-		BindField(text, "store", "logs")
+		ExpandPart(Logs, text)
 		parsed, err := Parse(text, time.Now(), nil)
 		if err != nil {
 			return

@@ -10,32 +10,28 @@ import (
 // left unchanged. A Chinese sentence keeps its punctuation too, and is put in quotes. The returned rewriter holds the
 // result.
 func normalizePunctuation(src string) *rewriter {
-	rw := &rewriter{src: src, tokens: tokenize(src)}
+	rw := &rewriter{cursor: cursor{src: src, tokens: tokenizeInput(src)}}
+	listsNames := false
 	openLists := 0 // open brackets of functions and ranges, in which a comma separates values
 	for rw.pos < len(rw.tokens) {
 		t := rw.current()
 		if rw.rewriteCurlyQuotes() {
 			continue
 		}
-		if openLists == 0 && rw.quoteSentence() {
+		if t.is("|", "｜") {
+			listsNames = !rw.peek(1).is("filter", "where")
+		}
+		if openLists == 0 && !listsNames && rw.quoteSentence() {
 			continue
 		}
-		ascii := t.text
-		if r, _ := utf8.DecodeRuneInString(ascii); !t.isWord() && r >= '！' && r <= '～' {
-			// The full-width forms have the same order as their ASCII counterparts.
-			ascii = string(r - '！' + '!')
-		} else if i := strings.Index("。【】、", ascii); i >= 0 {
-			// These four characters map to the ASCII characters at the same positions below. i is a byte offset, and
-			// each of them takes three bytes in UTF-8.
-			ascii = ".[],"[i/3 : i/3+1]
-		}
+		ascii := toASCII(t)
 		// A list is opened by a square bracket, or by a parenthesis that follows a range name, is inside another list,
 		// or is attached to a function name.
 		switch ascii {
 		case "[":
 			openLists++
 		case "(":
-			if rw.afterRangeName(0) || openLists > 0 || rw.attachedToFunctionName() {
+			if rw.afterRangeName(0) || openLists > 0 || rw.attachedToFunctionName() || rw.pos > 0 && rw.peek(-1).is("in") {
 				openLists++
 			}
 		case ")", "]":
@@ -53,13 +49,30 @@ func normalizePunctuation(src string) *rewriter {
 	return rw
 }
 
+// asciiSigns holds the signs that are no full-width forms. Invisible ones come with pasted text. It is read-only.
+var asciiSigns = map[string]string{
+	"。": ".", "【": "[", "】": "]", "、": ",", "≥": ">=", "≤": "<=", "≠": "!=", "\u200b": "", "\ufeff": "",
+}
+
+// toASCII returns the ASCII form of a sign or an operator, and any other token as it is.
+func toASCII(t token) string {
+	if ascii, ok := asciiSigns[t.text]; ok {
+		return ascii
+	}
+	folded := token{text: foldWidth(t.text)}
+	if t.isQuoted() || t.isWord() && !folded.is("and", "or", "not", "in") {
+		return t.text
+	}
+	return folded.text
+}
+
 // attachedToFunctionName reports whether the current token directly follows a word other than a logical operator.
 func (r *rewriter) attachedToFunctionName() bool {
 	if r.pos == 0 || r.current().spaceBefore {
 		return false
 	}
 	previous := r.peek(-1)
-	return previous.isWord() && !previous.is("not", "and", "or")
+	return previous.isWord() && !previous.is("not", "and", "or", "非", "且", "或")
 }
 
 // rewriteCurlyQuotes converts a phrase in Chinese quotes to ASCII quotes, and reports whether it found one. An input
@@ -102,7 +115,8 @@ func (r *rewriter) quoteSentence() bool {
 	if !beginsSentence && atTermStart {
 		beginsSentence = first.isProsePunctuation() || r.atProseParenthesis()
 	}
-	if !beginsSentence || r.opensRange(0) || r.opensRange(1) {
+	isOperator := first.is("非", "且", "或") && r.peek(1).is("（")
+	if !beginsSentence || isOperator || r.opensRange(0) || r.opensRange(1) {
 		return false
 	}
 	end, isSentence := r.scanSentence()
@@ -144,6 +158,8 @@ func (r *rewriter) scanSentence() (end int, isSentence bool) {
 			if !mayBeLogsQL {
 				isProse = true
 			}
+		case t.is("：", "！") && r.isOperatorOfShortName(end):
+			return end, false
 		case isProse && t.is("：", "！"): // within prose, these are not operators
 			hasPunctuation = true
 		default: // a LogsQL operator
@@ -160,7 +176,7 @@ func (t token) isProsePunctuation() bool {
 	if t.is("，", "；", "？") {
 		return true
 	}
-	if r < utf8.RuneSelf || t.isWord() {
+	if r < utf8.RuneSelf || t.isWord() || t.is("≥", "≤", "≠", "\u200b", "\ufeff") {
 		return false
 	}
 	isFullWidthForm := r >= '！' && r <= '～'
@@ -190,8 +206,17 @@ func (r *rewriter) opensRange(n int) bool {
 // afterRangeName reports whether the n-th token from here follows the name of a range function, or "_time:".
 func (r *rewriter) afterRangeName(n int) bool {
 	tokensBefore := r.pos + n
-	if tokensBefore >= 1 && r.peek(n-1).is("range", "day_range", "week_range") {
+	if tokensBefore >= 1 && r.peek(n-1).is("range", "day_range", "week_range", "in") {
 		return true
 	}
 	return tokensBefore >= 2 && r.peek(n-1).is(":", "：") && r.peek(n-2).is("_time")
+}
+
+// isOperatorOfShortName reports whether the token i follows a name such as 端口, and no text follows it directly.
+func (r *rewriter) isOperatorOfShortName(i int) bool {
+	if i != r.pos+1 || i+1 == len(r.tokens) || !isKnownName(r.current().text) {
+		return false
+	}
+	next := r.tokens[i+1]
+	return next.spaceBefore || !next.isWord() || isFunctionName(next.text)
 }

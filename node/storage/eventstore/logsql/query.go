@@ -84,7 +84,7 @@ func prepare(text string, encryptedTerms Sealed) (*rewriter, error) {
 	case strings.TrimSpace(text) == "":
 		text = "*"
 	}
-	rw := rewrite(text, false /* splitTimes */, encryptedTerms)
+	rw := rewrite(text, encryptedTerms)
 	if rw.syntaxErr != nil {
 		return nil, rw.syntaxErr
 	}
@@ -98,7 +98,7 @@ func (r *rewriter) locateError(text string, err error) error {
 	// quote text that the rewriting added.
 	if text != r.src {
 		if _, srcErr := logstorage.ParseQuery(r.src); srcErr != nil {
-			return (&rewriter{src: r.src}).locateError(r.src, srcErr)
+			return (&rewriter{cursor: cursor{src: r.src}}).locateError(r.src, srcErr)
 		}
 	}
 	// The message ends in "; context: [TEXT]", which may be followed by "; tail: [...]". If it has several contexts,
@@ -134,11 +134,10 @@ func (r *rewriter) locateError(text string, err error) error {
 
 // Filter evaluates a query against events in memory.
 type Filter struct {
-	source     string
-	filter     rowMatcher
-	timeFilter rowMatcher // the condition on time; nil if there is none, or it is part of filter
-	hasTime    bool       // the query has a condition on time
-	id         string
+	source string
+	filter rowMatcher
+	match  func(*Row) bool
+	id     string
 }
 
 // rowMatcher is a *logstorage.Filter. As an interface, it spares every importer the compilation of the generic types in
@@ -153,51 +152,64 @@ var errPiped = errors.New("a filter is wanted here, without \"|\"")
 
 // ParseFilter parses a query without pipes. Relative times count from now. The error is an *Error.
 func ParseFilter(text string, now time.Time) (*Filter, error) {
+	filter, rw, err := compileText(text, now)
+	if err != nil {
+		return nil, err
+	}
+	f := &Filter{source: text, filter: filter, id: rw.requiredEventID()}
+	f.match = func(r *Row) bool { return filter.MatchRow(r.fields[1:]) } // the first field is _time
+	if !rw.hasTimeFilter && !slices.ContainsFunc(rw.fieldNames, isLedgerField) {
+		return f, nil
+	}
+	s, err := readPlain(text)
+	if err != nil {
+		return nil, err
+	}
+	f.match, err = compileTree(s.Filter, now)
+	return f, err
+}
+
+// compileText returns the engine's filter for a query without pipes, and the rewriter that has prepared it.
+func compileText(text string, now time.Time) (rowMatcher, *rewriter, error) {
 	rw, err := prepare(text, nil)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if pipe := rw.current(); pipe.is("|") {
-		return nil, &Error{Column: column(rw.src, pipe.start), Reason: errPiped.Error()}
+		return nil, nil, &Error{Column: column(rw.src, pipe.start), Reason: errPiped.Error()}
 	}
-	f, err := logstorage.ParseFilterAtTimestamp(addChinaZone(rw.out.String()), now.UnixNano())
+	filter, err := logstorage.ParseFilterAtTimestamp(addChinaZone(rw.out.String()), now.UnixNano())
 	if err != nil {
-		return nil, rw.locateError(rw.out.String(), err)
+		return nil, nil, rw.locateError(rw.out.String(), err)
 	}
-	if err := checkTimeRanges(rw.src, now); err != nil {
-		return nil, err
+	return filter, rw, checkTimeRanges(rw.src, now)
+}
+
+// Compile returns the filter of a search without pipes. Relative times count from now. The error is an *Error.
+func (e Expansion) Compile(now time.Time) (*Filter, error) {
+	if e.Err != nil {
+		return nil, e.Err
 	}
-	out := &Filter{source: text, filter: f, hasTime: rw.hasTimeFilter, id: rw.requiredEventID()}
-	// Rewrite again, this time with the top-level time filters split off.
-	split := rewrite(rw.src, true /* splitTimes */, nil)
-	if !rw.hasTopLevelOr && split.timeFilters != "" {
-		// In the engine, the time is not a column, so a search for a word never matches the time. In a row in memory,
-		// the time is a column like any other. To get the same results, the time condition is evaluated separately, and
-		// the rest of the filter does not see the time.
-		out.filter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.out.String()), now.UnixNano())
-		if err == nil {
-			out.timeFilter, err = logstorage.ParseFilterAtTimestamp(addChinaZone(split.timeFilters), now.UnixNano())
-		}
+	if e.Search != nil && len(e.Search.Pipes) > 0 {
+		return nil, errorAt(e.Search.input, e.Search.Pipes[0].start, "%v", errPiped)
 	}
-	return out, err
+	return ParseFilter(e.Text, now)
+}
+
+// ParseDuration returns the nanoseconds of a duration as the engine reads it, such as 1h30m or 2d.
+func ParseDuration(text string) (nanoseconds int64, ok bool) {
+	return logstorage.TryParseDuration(text)
 }
 
 // String returns the filter as it was written.
 func (f *Filter) String() string { return f.source }
 
 // MatchesAll reports whether the filter matches every event.
-func (f *Filter) MatchesAll() bool { return f.timeFilter == nil && f.filter.String() == "*" }
+func (f *Filter) MatchesAll() bool { return f.filter.String() == "*" }
 
 // ID returns the event.id that every match must have, or "" if the filter requires no particular ID. Readers use it to
 // skip data that cannot contain that event.
 func (f *Filter) ID() string { return f.id }
 
 // Match reports whether the row matches the filter.
-func (f *Filter) Match(r *Row) bool {
-	// r.fields[0] is _time. f.filter is given that field only if it has a time condition that could not be split off
-	// into f.timeFilter.
-	if f.timeFilter == nil && f.hasTime {
-		return f.filter.MatchRow(r.fields)
-	}
-	return f.filter.MatchRow(r.fields[1:]) && (f.timeFilter == nil || f.timeFilter.MatchRow(r.fields[:1]))
-}
+func (f *Filter) Match(r *Row) bool { return f.match(r) }

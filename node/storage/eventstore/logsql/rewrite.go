@@ -2,6 +2,8 @@ package logsql
 
 import (
 	"fmt"
+	"slices"
+	"sort"
 	"strconv"
 	"strings"
 
@@ -11,24 +13,20 @@ import (
 // depthMax is the maximum nesting depth of brackets.
 const depthMax = 100
 
-// rewriter translates a user's LogsQL query into the query that is sent to the storage engine. It walks the filters as
+// rewriter translates plain LogsQL into the query that is sent to the storage engine. It walks the filters as
 // the engine's parser does. It copies any text that it does not understand, and leaves it to the engine's parser to
 // report the error.
 //
 // pos is the index of the current token. The loops over filters skip one token whenever a step has consumed none, so
 // that they always end.
 type rewriter struct {
-	src              string
-	tokens           []token
-	pos              int
+	cursor
 	out              strings.Builder
 	copied           int    // bytes of src already written to out
 	edits            []edit // places where out differs from src
 	depth            int
 	requiredID       string   // event.id requested outside brackets and negations
 	hasTopLevelOr    bool     // an "or" occurs outside brackets
-	splitTimes       bool     // move top-level time filters from out to timeFilters
-	timeFilters      string   // the time filters removed by splitTimes
 	hasTimeFilter    bool     // the query has a time filter
 	selective        bool     // the query has a filter other than time and "*"
 	encryptedTerms   Sealed   // finds the encrypted forms of search terms; nil if the store encrypts no values
@@ -43,8 +41,8 @@ type rewriter struct {
 type edit struct{ sourceOffset, shift int }
 
 // rewrite rewrites a query for the engine. The result is in the out field of the returned rewriter.
-func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
-	r := &rewriter{src: src, tokens: tokenize(src), splitTimes: splitTimes, encryptedTerms: encryptedTerms}
+func rewrite(src string, encryptedTerms Sealed) *rewriter {
+	r := &rewriter{cursor: cursor{src: src, tokens: tokenize(src)}, encryptedTerms: encryptedTerms}
 	// Skip the query's leading options(...) clause, if it has one.
 	if r.current().is("options") && r.peek(1).is("(") {
 		r.pos++
@@ -67,16 +65,6 @@ func rewrite(src string, splitTimes bool, encryptedTerms Sealed) *rewriter {
 	r.replace(len(src), len(src), "")
 	return r
 }
-
-// peek returns the token n places from the current one, or an empty token past the end.
-func (r *rewriter) peek(n int) token {
-	if r.pos+n < len(r.tokens) {
-		return r.tokens[r.pos+n]
-	}
-	return token{start: len(r.src), end: len(r.src), spaceBefore: true}
-}
-
-func (r *rewriter) current() token { return r.peek(0) }
 
 // atOperator reports whether the current token is an "and" or "or" that joins two filters. Where a filter is expected,
 // these words can instead begin a field name, as in or.code:5.
@@ -102,29 +90,10 @@ func (r *rewriter) replace(start, end int, text string) {
 // sourceOffset maps an offset in the output back to an offset in the source.
 func (r *rewriter) sourceOffset(at int) int {
 	shift := 0
-	for _, e := range r.edits {
-		if at < e.sourceOffset+e.shift {
-			break
-		}
-		shift = e.shift
+	if next := sort.Search(len(r.edits), func(i int) bool { return at < r.edits[i].sourceOffset+r.edits[i].shift }); next > 0 {
+		shift = r.edits[next-1].shift
 	}
 	return max(0, min(at-shift, len(r.src)))
-}
-
-// skipBrackets skips a pair of brackets and their content.
-func (r *rewriter) skipBrackets() {
-	openBrackets := 0
-	for ; r.pos < len(r.tokens); r.pos++ {
-		if r.current().is("(", "[", "{") {
-			openBrackets++
-		} else if r.current().is(")", "]", "}") {
-			openBrackets--
-			if openBrackets <= 0 {
-				r.pos++
-				return
-			}
-		}
-	}
 }
 
 // rewriteFilter rewrites one filter. named is true if its field name has already been consumed.
@@ -209,29 +178,6 @@ func (r *rewriter) rewriteFieldOrWord(first token) {
 	r.rewriteValue()
 }
 
-// readCompound consumes a quoted string, or a word with any adjacent punctuation and words, and returns it without
-// quotes. A colon ends a field name, but is part of any other text.
-func (r *rewriter) readCompound(isFieldName bool) string {
-	if r.current().isQuoted() {
-		r.pos++
-		return r.peek(-1).value()
-	}
-	firstPos := r.pos
-	for ; r.pos < len(r.tokens); r.pos++ {
-		t := r.current()
-		afterSpace := r.pos > firstPos && t.spaceBefore
-		isInnerColon := !isFieldName && t.is(":")
-		belongs := t.isWord() || t.is("+", "-", "/", ".", "$") || isInnerColon
-		if afterSpace || !belongs {
-			break
-		}
-	}
-	if r.pos == firstPos {
-		return ""
-	}
-	return r.src[r.tokens[firstPos].start:r.tokens[r.pos-1].end]
-}
-
 // rewriteValue rewrites the condition on a field.
 func (r *rewriter) rewriteValue() {
 	start, operator := r.current().start, ""
@@ -307,11 +253,6 @@ func (r *rewriter) rewriteField(name string, start int) {
 	case name == "_time":
 		r.hasTimeFilter = true
 		r.skipTimeRange()
-		if r.splitTimes && r.depth == 1 {
-			end := r.peek(-1).end
-			r.timeFilters += " " + r.src[start:end]
-			r.replace(start, end, "*")
-		}
 	case name == "message":
 		r.replace(start, value.start, "_msg:")
 		r.rewriteFilter(true /* named */)
@@ -383,9 +324,9 @@ func (r *rewriter) requiredEventID() string {
 
 // parseSeverity returns the severity with the given Chinese or English name.
 func parseSeverity(word string) (event.Severity, bool) {
-	// Each row holds a Chinese and an English name, in order of severity from 1.
-	for i, names := range [...][2]string{{"低危", "low"}, {"中危", "medium"}, {"高危", "high"}, {"危急", "critical"}} {
-		if strings.EqualFold(word, names[0]) || strings.EqualFold(word, names[1]) {
+	// The rows are in order of severity from 1.
+	for i, names := range [...][]string{{"低危", "低", "low"}, {"中危", "中", "medium"}, {"高危", "高", "high"}, {"危急", "严重", "紧急", "critical"}} {
+		if slices.Contains(names, strings.ToLower(word)) {
 			return event.Severity(i + 1), true
 		}
 	}

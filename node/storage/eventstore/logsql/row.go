@@ -14,6 +14,8 @@ import (
 // Row is an event in the form in which the storage engine (VictoriaLogs) would store it, for evaluation by a Filter.
 // One row can be matched against any number of filters.
 type Row struct {
+	Ledger LedgerValues // of an alert; Set does not change it
+
 	fields    []logstorage.Field
 	formatted []byte
 	// formatted holds, back to back, the values that had to be converted to text. indexEndPairs has two consecutive
@@ -27,7 +29,7 @@ func (r *Row) Set(e *event.Event, node string) {
 	r.fields = r.fields[:0]
 	r.formatted = r.formatted[:0]
 	r.indexEndPairs = r.indexEndPairs[:0]
-	// _time must be the first field; see Filter.Match.
+	// _time must be the first field; see ParseFilter.
 	r.addFormatted("_time", func(b []byte) []byte { return e.When().AppendFormat(b, time.RFC3339Nano) })
 	r.add("event.dataset", e.Kind)
 	r.add(event.Node.String(), node)

@@ -37,17 +37,16 @@ func findTimeFilters(query string) []timeFilter {
 		return nil
 	}
 	var filters []timeFilter
-	// The rewriter serves only as a cursor over the tokens here.
-	r := &rewriter{src: query, tokens: tokenize(query)}
-	for r.pos < len(r.tokens) {
-		name := r.current()
-		startsFilter := r.pos == 0 || name.spaceBefore || r.peek(-1).is("(", ")", "!", "-", "|")
-		r.pos++
-		if name.value() != "_time" || !startsFilter || !r.current().is(":") {
+	c := &cursor{src: query, tokens: tokenize(query)}
+	for c.pos < len(c.tokens) {
+		name := c.current()
+		startsFilter := c.pos == 0 || name.spaceBefore || c.peek(-1).is("(", ")", "!", "-", "|")
+		c.pos++
+		if name.value() != "_time" || !startsFilter || !c.current().is(":") {
 			continue
 		}
-		r.pos++
-		if filter, ok := r.readTimeFilter(name.start); ok {
+		c.pos++
+		if filter, ok := c.readTimeFilter(name.start); ok {
 			filters = append(filters, filter)
 		}
 	}
@@ -56,35 +55,35 @@ func findTimeFilters(query string) []timeFilter {
 
 // readTimeFilter reads the part of a filter that follows "_time:". start is the filter's byte offset. It returns false
 // if the filter is malformed.
-func (r *rewriter) readTimeFilter(start int) (timeFilter, bool) {
-	filter := timeFilter{start: start, isRecurring: r.current().is("day_range", "week_range")}
+func (c *cursor) readTimeFilter(start int) (timeFilter, bool) {
+	filter := timeFilter{start: start, isRecurring: c.current().is("day_range", "week_range")}
 	if filter.isRecurring {
-		r.pos++
+		c.pos++
 	}
-	for r.current().is(">", "<", "=") {
-		r.pos++
+	for c.current().is(">", "<", "=") {
+		c.pos++
 	}
-	if !r.current().is("[", "(") {
-		filter.values = []span{r.readTimeValue()}
+	if !c.current().is("[", "(") {
+		filter.values = []span{c.readTimeValue()}
 		return filter, !filter.isRecurring // a day_range or week_range needs brackets
 	}
 	// Read the two ends of the range: the first is followed by a comma, and the second by a closing bracket.
 	for _, separators := range [][]string{{","}, {"]", ")"}} {
-		r.pos++ // skip the opening bracket, or the comma
-		filter.values = append(filter.values, r.readTimeValue())
-		if !r.current().is(separators...) {
+		c.pos++ // skip the opening bracket, or the comma
+		filter.values = append(filter.values, c.readTimeValue())
+		if !c.current().is(separators...) {
 			return filter, false
 		}
 	}
-	filter.end = r.current().end
-	filter.hasOffset = r.peek(1).is("offset")
+	filter.end = c.current().end
+	filter.hasOffset = c.peek(1).is("offset")
 	return filter, true
 }
 
 // readTimeValue returns the span of the next value, without its quotes.
-func (r *rewriter) readTimeValue() span {
-	first := r.current()
-	text := r.readCompound(false /* isFieldName */)
+func (c *cursor) readTimeValue() span {
+	first := c.current()
+	text := c.readCompound(false /* isFieldName */)
 	if first.isQuoted() && len(first.text) > 1 {
 		return span{first.start + 1, first.end - 1}
 	}

@@ -31,25 +31,59 @@ func (t token) isWord() bool {
 	return isWordRune(r) && t.text != ""
 }
 
+// isStrayQuote reports whether the token is a quote without its partner.
+func (t token) isStrayQuote() bool {
+	return t.is(`"`, "'", "`", "“", "”", "‘", "’", "「", "」")
+}
+
+// isValidString reports whether the token is a quoted text with only those escapes that the engine knows.
+func (t token) isValidString() bool {
+	return t.isQuoted() && len(t.text) > 1 && tokenLen(t.text, rune(t.text[0]), 1) == len(t.text)
+}
+
 // value returns the text without quotes.
 func (t token) value() string {
-	// strconv.Unquote accepts only one character in single quotes, so such strings are decoded here.
-	if len(t.text) > 1 && t.text[0] == '\'' {
-		var b strings.Builder
-		for rest := t.text[1 : len(t.text)-1]; rest != ""; {
-			r, _, tail, err := strconv.UnquoteChar(rest, '\'')
-			if err != nil {
-				return t.text
-			}
-			b.WriteRune(r)
-			rest = tail
-		}
-		return b.String()
+	switch {
+	case !t.isQuoted() || len(t.text) == 1:
+		return t.text
+	case !t.isValidString():
+		return unquoteLiterally(t.text)
 	}
-	if s, err := strconv.Unquote(t.text); err == nil && t.isQuoted() {
+	if s, err := strconv.Unquote(t.text); err == nil {
 		return s
 	}
-	return t.text
+	// strconv.Unquote accepts only one character in single quotes, so such strings are decoded here.
+	var b strings.Builder
+	for rest := t.text[1 : len(t.text)-1]; rest != ""; {
+		r, _, tail, err := strconv.UnquoteChar(rest, '\'')
+		if err != nil {
+			return t.text
+		}
+		b.WriteRune(r)
+		rest = tail
+	}
+	return b.String()
+}
+
+// unquoteLiterally removes the quotes of a text in which a backslash escapes only the quote and itself.
+func unquoteLiterally(quoted string) string {
+	quote := quoted[:1]
+	return strings.NewReplacer(`\\`, `\`, `\`+quote, quote).Replace(quoted[1 : len(quoted)-1])
+}
+
+// quoteLiterally is the inverse of unquoteLiterally.
+func quoteLiterally(text string) string {
+	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(text) + `"`
+}
+
+// foldWidth replaces full-width letters, digits and signs with their ASCII forms.
+func foldWidth(text string) string {
+	return strings.Map(func(r rune) rune {
+		if r >= '！' && r <= '～' {
+			return r - '！' + '!'
+		}
+		return r
+	}, text)
 }
 
 // isWordRune reports whether r is a letter, a digit or an underscore.
@@ -63,26 +97,86 @@ func isWordRune(r rune) bool {
 	return r != utf8.RuneError && (unicode.IsLetter(r) || unicode.IsDigit(r))
 }
 
-// tokenize splits a query into tokens.
+// tokenize splits plain LogsQL into tokens.
 func tokenize(s string) []token {
+	return splitTokens(s, func(rest string, _ *token) int {
+		if rest[0] == '#' {
+			return 0
+		}
+		r, size := utf8.DecodeRuneInString(rest)
+		return tokenLen(rest, r, size)
+	})
+}
+
+// tokenizeInput splits a typed search. Unlike the engine, it knows && and ||, takes # and ' inside a word for text, and
+// accepts any backslash in quotes.
+func tokenizeInput(s string) []token {
+	return splitTokens(s, func(rest string, attached *token) int {
+		r, size := utf8.DecodeRuneInString(rest)
+		switch {
+		case r == '#' && (attached == nil || attached.isQuoted() || attached.is(")")):
+			return 0
+		case r == '\'' && attached != nil && attached.isWord():
+			return 1
+		case r == '"' || r == '\'':
+			return quotedLen(rest)
+		case strings.ContainsRune("&|＆｜", r) && strings.HasPrefix(rest[size:], string(r)):
+			return 2 * size
+		}
+		return tokenLen(rest, r, size)
+	})
+}
+
+// tokenizeFirstRelease splits a search of the first release, in which a word ends only at a space or an operator.
+func tokenizeFirstRelease(s string) []token {
+	return splitTokens(s, func(rest string, _ *token) int {
+		switch end := strings.IndexAny(rest, " \t\r\n(),\"=~!><"); {
+		case rest[0] == '"':
+			return quotedLen(rest)
+		case strings.HasPrefix(rest, "!="):
+			return len("!=")
+		case end >= 0:
+			return max(end, 1)
+		}
+		return len(rest)
+	})
+}
+
+// quotedLen returns the length of the quoted text at the start of s, or 1 if it has no end.
+func quotedLen(s string) int {
+	for i := 1; i < len(s); i++ {
+		switch s[i] {
+		case '\\':
+			i++
+		case s[0]:
+			return i + 1
+		}
+	}
+	return 1
+}
+
+// splitTokens splits s. measure returns the length of the token at the start of rest, or 0 for a comment. attached is
+// the token before it, or nil if that does not touch it.
+func splitTokens(s string, measure func(rest string, attached *token) int) []token {
 	var list []token
 	space := false
 	for i := 0; i < len(s); {
 		r, size := utf8.DecodeRuneInString(s[i:])
-		switch {
-		case unicode.IsSpace(r):
+		if unicode.IsSpace(r) {
 			space = true
 			i += size
 			continue
-		case r == '#': // a comment, to the end of the line
-			if n := strings.IndexByte(s[i:], '\n'); n >= 0 {
-				i += n + 1
-			} else {
-				i = len(s)
-			}
+		}
+		var attached *token
+		if len(list) > 0 && list[len(list)-1].end == i {
+			attached = &list[len(list)-1]
+		}
+		n := measure(s[i:], attached)
+		if n == 0 {
+			_, nextLines, _ := strings.Cut(s[i:], "\n")
+			i = len(s) - len(nextLines)
 			continue
 		}
-		n := tokenLen(s[i:], r, size)
 		list = append(list, token{text: s[i : i+n], start: i, end: i + n, spaceBefore: space})
 		space = false
 		i += n

@@ -42,7 +42,7 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 		list = append(list, w)
 	}
 	for _, term := range e.NarrowNegations[:min(len(e.NarrowNegations), warningsMax)] {
-		widened := substring(term)
+		widened := newTerm(KindSubstring, "", term).String()
 		if p, ok := networkOf(term); ok && p.Addr().Is4() {
 			widened = "ipv4_range(" + strconv.Quote(term) + ")"
 		} else if ok {

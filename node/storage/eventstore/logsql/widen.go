@@ -7,7 +7,9 @@ import (
 	"strconv"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/capture/event"
 	"fengsui/internal/strutil"
 )
@@ -16,6 +18,10 @@ import (
 // rules out most rows before a slow regular expression runs. It must list every upper- and lower-case spelling of its
 // letters, so each letter doubles its size.
 const maxPrefilterLetters = 3
+
+// wordEnd is not \b: the engine matches the rest of a pattern separately from a leading literal, so \b would not see the
+// literal's last character.
+const wordEnd = `(?:\W|$)`
 
 func hasHan(text string) bool {
 	return strings.ContainsFunc(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
@@ -37,40 +43,110 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// widenedFilter returns a LogsQL filter for the matches of a search term that the word search of the storage engine,
-// VictoriaLogs, would miss. It returns "" if there are none. Examples are a word inside Chinese text, and the addresses
-// of a network.
-//
-// name is the field to search, and prefix means that text may be only the start of a word.
-func (e *expander) widenedFilter(name, text string, prefix bool) string {
-	if _, isNetwork := networkOf(text); isNetwork && !prefix {
-		return e.networkFilter(name, text, false /* wholeValue */)
+// matchesAlertTexts reports whether a word also matches inside the longer words of alertTextFields. In single quotes it
+// does not.
+func matchesAlertTexts(n *Node) bool { return (n.quote == 0 || n.quote == '"') && n.Text() != "" }
+
+// expandWord expands a term without a field.
+func (e *expander) expandWord(n *Node, around polarity) *Node {
+	text := n.Text()
+	switch {
+	case n.Kind == kindPattern:
+		return newTerm(KindRegexp, "", patternInText(text))
+	case n.Kind != KindPhrase || e.isInPipe:
+		return e.widen(n, around)
 	}
-	filter := wordInTextFilter(name, text, prefix)
-	// For an IPv6 address in another spelling, also search for its canonical form.
-	if stored := storedIPv6(text); stored != "" && !prefix {
-		if filter != "" {
-			filter += " or "
+	var alternatives []*Node
+	isAlertWord := e.store == Alerts && matchesAlertTexts(n) && !around.hasSign
+	if isAlertWord {
+		around = polarity{} // "not" excludes all alerts that the word finds
+	}
+	if !e.isFirstRelease {
+		alternatives = append(alternatives, e.widen(n, around), e.matchOtherSpellings(n))
+	}
+	// Chinese text matches anywhere already, and 10.0.0.1 must not find 10.0.0.12.
+	if e.isFirstRelease || isAlertWord && !hasHan(text) && !isAddressText(text) {
+		for _, field := range alertTextFields {
+			// The code of a site has only digits.
+			if field != "fengsui.site" || !strings.ContainsFunc(text, unicode.IsLetter) {
+				alternatives = append(alternatives, newContains(field, text))
+			}
 		}
-		filter += joinOr(strconv.Quote(stored), wordInTextFilter(name, stored, false /* prefix */))
 	}
-	return filter
+	return join(KindOr, alternatives...)
 }
 
-// wordInTextFilter returns a filter for a word inside free text, or "" if the field holds no text. The engine splits
+// matchOtherSpellings returns a filter for a word in full-width letters, an unquoted range of addresses, or an
+// unquoted address with its port. It returns nil for other words.
+func (e *expander) matchOtherSpellings(n *Node) *Node {
+	text := foldWidth(n.Text())
+	var alternatives []*Node
+	if text != n.Text() && !hasHan(text) && matchesAlertTexts(n) {
+		alternatives = append(alternatives, e.widen(newTerm(KindPhrase, "", text), polarity{}))
+	}
+	if n.quote != 0 {
+		return join(KindOr, alternatives...)
+	}
+	if endpoint, err := netip.ParseAddrPort(text); err == nil {
+		for _, side := range []string{"source", "destination"} {
+			alternatives = append(alternatives, join(KindAnd,
+				newTerm(KindEqual, side+".ip", endpoint.Addr().Unmap().String()),
+				newTerm(KindEqual, side+".port", formatNumber(uint64(endpoint.Port())))))
+		}
+	}
+	_, isCIDR := networkOf(text)
+	if network, err := uservalue.ParseNetwork(text); err == nil && !isCIDR && network.First() != network.Last() {
+		for _, prefix := range network.Prefixes() {
+			alternatives = append(alternatives, e.matchNetwork("", prefix.String(), false /* wholeValue */)...)
+		}
+	}
+	return join(KindOr, alternatives...)
+}
+
+// widen adds the matches of a term that the word search of the storage engine, VictoriaLogs, would miss. Examples are a
+// word inside Chinese text, and the addresses of a network.
+func (e *expander) widen(n *Node, around polarity) *Node {
+	field, text := n.Field, n.Text()
+	_, isNetwork := networkOf(text)
+	first := n
+	var more []*Node
+	switch {
+	case e.isInPipe:
+	case n.Kind == KindEqual, n.Kind == KindPhrase && isNetwork:
+		more = e.matchNetwork(field, text, n.Kind == KindEqual)
+	case n.Kind == KindPhrase || n.Kind == KindPrefix:
+		if inText := wordInTextFilter(field, text, n.Kind == KindPrefix); inText != nil {
+			first = n.asRedundant()
+			more = append(more, inText)
+		}
+		if stored := storedIPv6(text); stored != "" && n.Kind == KindPhrase {
+			more = append(more, e.widen(newTerm(KindPhrase, field, stored), polarity{}))
+		}
+	}
+	if len(more) == 0 {
+		return n
+	}
+	if around.isNegated {
+		e.recordNarrowNegation(text)
+		return n
+	}
+	return join(KindOr, append([]*Node{first}, more...)...)
+}
+
+// wordInTextFilter returns a filter for a word inside free text, or nil if the field holds no text. The engine splits
 // words only at spaces and punctuation, so it sees one word in 用户admin登录失败, and does not find "admin" there. The
 // returned filter uses a regular expression instead. A substring filter precedes it, because that is many times faster.
-func wordInTextFilter(name, text string, prefix bool) string {
-	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) {
-		return ""
+func wordInTextFilter(name, text string, prefix bool) *Node {
+	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) || !utf8.ValidString(text) {
+		return nil
 	}
 	// Only a search in all fields ignores case.
 	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
 	pattern := regexp.QuoteMeta(text)
-	prefilter := substring(text)
+	prefilter := newTerm(KindSubstring, name, text)
 	if anyCase {
 		pattern = "(?i:" + pattern + ")"
-		prefilter = caseInsensitivePrefilter(text)
+		prefilter = caseInsensitivePrefilter(name, text)
 	}
 	switch {
 	// Text without Chinese characters must match at word boundaries.
@@ -79,21 +155,21 @@ func wordInTextFilter(name, text string, prefix bool) string {
 			pattern = `\b` + pattern
 		}
 		if isASCIIWordByte(text[len(text)-1]) && !prefix {
-			// not \b: the engine matches the rest of a pattern separately from a leading literal, so \b would not see
-			// the literal's last character
-			pattern += `(?:\W|$)`
+			pattern += wordEnd
 		}
 	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
 	case !anyCase:
 		return prefilter
 	}
-	return "(" + prefilter + " ~" + strconv.Quote(pattern) + ")"
+	return newPrefilteredRegexp(prefilter, name, pattern)
 }
 
-func substring(text string) string { return "*" + strconv.Quote(text) + "*" }
+func newPrefilteredRegexp(prefilter *Node, field, pattern string) *Node {
+	return join(KindAnd, prefilter.asRedundant(), newTerm(KindRegexp, field, pattern))
+}
 
 // caseInsensitivePrefilter returns a disjunction of substring filters that matches text in any combination of cases.
-func caseInsensitivePrefilter(text string) string {
+func caseInsensitivePrefilter(field, text string) *Node {
 	runes := []rune(text)
 	// Choose the most selective piece of text with at most maxPrefilterLetters letters, and then list all its
 	// spellings.
@@ -129,10 +205,11 @@ func caseInsensitivePrefilter(text string) string {
 		// A rune without case yields the same spelling twice, so remove the duplicates.
 		spellings = slices.Compact(longer)
 	}
-	for i, f := range spellings {
-		spellings[i] = substring(f)
+	alternatives := make([]*Node, len(spellings))
+	for i, spelling := range spellings {
+		alternatives[i] = newTerm(KindSubstring, field, spelling)
 	}
-	return "(" + strings.Join(spellings, " or ") + ")"
+	return join(KindOr, alternatives...)
 }
 
 func networkOf(text string) (netip.Prefix, bool) {
@@ -140,12 +217,16 @@ func networkOf(text string) (netip.Prefix, bool) {
 	return p.Masked(), err == nil
 }
 
-func isIPv6(text string) bool {
-	if p, ok := networkOf(text); ok {
-		return p.Addr().Is6()
+// isAddressText reports whether a text is an address, an address with its port, a network or a range.
+func isAddressText(text string) bool {
+	if !strings.ContainsAny(text, ".:") {
+		return false
 	}
-	a, err := netip.ParseAddr(text)
-	return err == nil && a.Is6()
+	if _, err := netip.ParseAddrPort(text); err == nil {
+		return true
+	}
+	_, err := uservalue.ParseNetwork(text)
+	return err == nil
 }
 
 // storedIPv6 returns the canonical form in which fields store an IPv6 address. It returns "" if text is already
@@ -157,20 +238,37 @@ func storedIPv6(text string) string {
 	return ""
 }
 
-// networkFilter returns a filter for the addresses of a network, or for an address in non-canonical form. It returns ""
-// if text is neither. Unless wholeValue is set, addresses inside text match too.
-func (e *expander) networkFilter(name, text string, wholeValue bool) string {
+// matchAddresses returns a filter for the addresses of a network in a field of addresses.
+func (e *expander) matchAddresses(field string, network uservalue.Network) *Node {
+	if network.First() == network.Last() {
+		return newTerm(KindEqual, field, network.First().String())
+	}
+	var alternatives []*Node
+	for _, prefix := range network.Prefixes() {
+		alternatives = append(alternatives, e.matchNetwork(field, prefix.String(), true /* wholeValue */)...)
+	}
+	filter := join(KindOr, alternatives...)
+	// The engine also finds IPv4 addresses in an IPv6 network that covers their mapped forms.
+	if network.First() == netip.IPv6Unspecified() {
+		return join(KindAnd, filter, newTerm(KindSubstring, field, ":"))
+	}
+	return filter
+}
+
+// matchNetwork returns alternatives for the addresses of a network, or for an address in non-canonical form. It returns
+// nil if text is neither. Unless wholeValue is set, addresses inside text match too.
+func (e *expander) matchNetwork(name, text string, wholeValue bool) []*Node {
 	if stored := storedIPv6(text); stored != "" {
-		return "=" + strconv.Quote(stored)
+		return []*Node{newTerm(KindEqual, name, stored)}
 	}
 	p, ok := networkOf(text)
 	// An event ID is never an address, and a filter on it is rewritten separately (see rewriteEventID).
 	if !ok || name == "event.id" {
-		return ""
+		return nil
 	}
-	filter := "ipv4_range(" + strconv.Quote(p.String()) + ")"
+	filter := newTerm(KindIPv4Range, name, p.String())
 	if p.Addr().Is6() {
-		filter = "ipv6_range(" + strconv.Quote(p.String()) + ")"
+		filter.Kind = KindIPv6Range
 	}
 	n, _ := event.Lookup(name)
 	// The second result of Type reports whether the field is a list. A list is stored as one string, so its addresses
@@ -178,16 +276,16 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	_, isList := n.Type()
 	matchInsideText := !wholeValue && holdsText(name)
 	if !isList && !matchInsideText {
-		return filter
+		return []*Node{filter}
 	}
 	if p.Addr().Is6() {
 		// The pattern for an IPv6 network inside text is large and slow to compile, so a query gets at most
 		// ipv6TextsMax of them. Further networks match only whole values.
 		e.ipv6Texts++
 		if e.ipv6Texts > ipv6TextsMax {
-			return filter
+			return []*Node{filter}
 		}
-		return filter + " or " + ipv6InText(p)
+		return []*Node{filter.asRedundant(), ipv6InText(name, p)}
 	}
 	// For IPv4 addresses inside text, build a pattern for each octet. The literal prefix that all addresses share
 	// serves as a fast substring prefilter.
@@ -213,8 +311,8 @@ func (e *expander) networkFilter(name, text string, wholeValue bool) string {
 	if p.Bits() < 32 {
 		literalPrefix += "."
 	}
-	return filter + " or (" + substring(literalPrefix) +
-		" ~" + strconv.Quote(`(?:^|[^\w.])`+strings.Join(octets, `\.`)+`(?:\W|$)`) + ")"
+	pattern := `(?:^|[^\w.])` + strings.Join(octets, `\.`) + wordEnd
+	return []*Node{filter.asRedundant(), newPrefilteredRegexp(newTerm(KindSubstring, name, literalPrefix), name, pattern)}
 }
 
 // NearestField returns the standard field that a name was probably meant to be, or "" if none is close.
@@ -224,6 +322,12 @@ func NearestField(name string) string {
 	}
 	if n, ok := event.LookupAlias(name); ok {
 		return n.String()
+	}
+	if field, ok := fieldOfShortName(name); ok {
+		return field
+	}
+	if name == "severity" || name == "level" {
+		return severityField
 	}
 	const maxNameBytes = 64
 	if len(name) > maxNameBytes {

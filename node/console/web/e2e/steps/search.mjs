@@ -39,6 +39,12 @@ export default async function ({ step, person, demo, open, check, examine, call,
     { short: true },
   )
 
+  await step('an empty result shows how its query was read', async () => {
+    const page = await person('analyst')
+    await open(page, '/search?q=192.0.2.250 目的端口＝1', '.query-reading[open]')
+    assert.equal(await page.textContent('.query-reading p'), '192.0.2.250 AND destination.port=1')
+  })
+
   await step('a mistake in a query is shown with its place', async () => {
     const page = await person('analyst')
     await open(page, '/search?q=root (admin', '.mistake u')
@@ -140,6 +146,7 @@ export default async function ({ step, person, demo, open, check, examine, call,
     await page.keyboard.type('destination.po')
     await option('目的端口').waitFor()
     await page.keyboard.press('ArrowDown')
+    await page.waitForSelector('#query-suggestions [aria-selected=true]')
     await check(page, 'suggested fields')
     await page.keyboard.press('Enter')
     await page.keyboard.type('8')

@@ -7,6 +7,7 @@ import ChartBuilder from './hunting/ChartBuilder.vue'
 import RuleFromSearch from './policies/RuleFromSearch.vue'
 import SiteResponses from './search/SiteResponses.vue'
 import QueryInput from './search/QueryInput.vue'
+import QueryReading from './search/QueryReading.vue'
 import QueryWarnings from './search/QueryWarnings.vue'
 import ExportDialog from './search/ExportDialog.vue'
 import ResultTable from './search/ResultTable.vue'
@@ -221,6 +222,7 @@ async function share() {
         </div>
         <p v-for="note in notes" :key="note" class="warn result-note" role="status">{{ note }}</p>
         <QueryWarnings v-if="!syntaxError" :warnings="search.result?.warnings" />
+        <QueryReading v-if="!syntaxError" :reading="search.result?.reading" :is-empty="!search.rows.length" />
         <BarChart
           v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"

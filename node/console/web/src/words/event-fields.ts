@@ -20,13 +20,6 @@ export const labelKey = (label: string) => label.replaceAll(' ', '').toLowerCase
 /** Returns the Chinese labels of a field, whatever the user's language. */
 export const chineseLabelsOf = (field: string) => namesByField.get(field) ?? []
 
-const fieldsByLabel = new Map(
-  [...namesByField].flatMap(([field, names]) => names.map((name) => [labelKey(name), field])),
-)
-
-/** Returns the field that has a Chinese label, if there is one. */
-export const fieldOfLabel = (label: string) => fieldsByLabel.get(labelKey(label))
-
 /**
  * Returns the names of the fields that have a label, except the time and `store`, which is not stored. The product's own
  * fields are less common, and come last.

@@ -1,11 +1,12 @@
 <script setup lang="ts">
 import { Search } from '@lucide/vue'
-import { computed, nextTick, ref, shallowRef, watch } from 'vue'
+import { computed, nextTick, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { applySuggestion, findSlot, suggestFields, suggestValues, type Slot, type Suggestion } from './completion'
+import { applySuggestion, suggestFields, suggestValues, type Suggestion } from './completion'
 import { useKnownValues } from './known-values'
 import { tokenizeQuery } from './query-syntax'
 import type { SearchState } from './search'
+import { useTypedSlot } from './typed-slot'
 import { useKeys } from '../../keys'
 import ClippedText from '../../parts/ClippedText.vue'
 
@@ -21,7 +22,7 @@ const scrolled = ref(0)
 useKeys([{ keys: ['/'], labelKey: 'keys.filter', handler: () => input.value?.select() }])
 
 /** What is being completed. The list is closed while this is undefined. */
-const slot = shallowRef<Slot>()
+const { slot, update, close, settle } = useTypedSlot(() => input.value!)
 const knownValues = useKnownValues(search, () => slot.value)
 const suggestions = computed(() => {
   if (!slot.value) return []
@@ -32,29 +33,28 @@ const activeText = ref<string>()
 const activeIndex = computed(() => suggestions.value.findIndex((s) => s.text === activeText.value))
 watch(slot, () => (activeText.value = undefined), { flush: 'sync' })
 
-const findCurrentSlot = () => findSlot(input.value!.value, input.value!.selectionStart ?? 0)
-function updateSuggestions() {
-  const found = findCurrentSlot()
-  slot.value = found?.field || found?.prefix ? found : undefined
-}
 function onInput(e: Event) {
   text.value = input.value!.value
+  activeText.value = undefined
   // An input method shows its own candidates in the same place.
-  if ((e as InputEvent).isComposing) slot.value = undefined
-  else updateSuggestions()
+  if ((e as InputEvent).isComposing) close()
+  else update()
 }
 
 async function accept(suggestion: Suggestion) {
-  const { query, caret } = applySuggestion(text.value, slot.value!, suggestion)
+  await settle()
+  if (!slot.value || !suggestions.value.some((s) => s.text === suggestion.text)) return
+  const { query, caret } = applySuggestion(slot.value, suggestion)
+  close()
   text.value = query
   await nextTick()
   input.value!.setSelectionRange(caret, caret)
-  if (suggestion.text.endsWith(':')) updateSuggestions()
-  else slot.value = undefined
+  if (suggestion.text.endsWith(':')) update()
 }
 
-function moveActive(by: 1 | -1) {
-  slot.value ??= findCurrentSlot()
+async function moveActive(by: 1 | -1) {
+  if (!slot.value) update(true)
+  await settle()
   const from = activeIndex.value < 0 && by < 0 ? 0 : activeIndex.value
   activeText.value = suggestions.value.at((from + by) % suggestions.value.length)?.text
 }
@@ -64,12 +64,12 @@ function onKey(e: KeyboardEvent) {
   const inputMethodKeyCode = 229
   if (e.isComposing || e.keyCode === inputMethodKeyCode) return
   const active = suggestions.value[activeIndex.value]
-  if (e.key === 'ArrowDown' || e.key === 'ArrowUp') moveActive(e.key === 'ArrowDown' ? 1 : -1)
+  if (e.key === 'ArrowDown' || e.key === 'ArrowUp') void moveActive(e.key === 'ArrowDown' ? 1 : -1)
   else if (active && (e.key === 'Enter' || (e.key === 'Tab' && !e.shiftKey))) void accept(active)
-  else if (e.key === 'Escape' && suggestions.value.length) slot.value = undefined
+  else if (e.key === 'Escape' && suggestions.value.length) close()
   else if (e.key === 'Escape') input.value!.blur()
   else {
-    if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(e.key)) slot.value = undefined
+    if (['Enter', 'ArrowLeft', 'ArrowRight', 'Home', 'End'].includes(e.key)) close()
     return
   }
   e.preventDefault()
@@ -100,9 +100,9 @@ function onKey(e: KeyboardEvent) {
         :aria-invalid="invalid"
         :placeholder="t('search.example')"
         @input="onInput"
-        @compositionend="updateSuggestions"
-        @blur="slot = undefined"
-        @pointerdown="slot = undefined"
+        @compositionend="update()"
+        @blur="close"
+        @pointerdown="close"
         @scroll="scrolled = input!.scrollLeft"
         @keydown="onKey"
       />

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { applySuggestion, findSlot, suggestFields, suggestValues } from './completion'
+import { applySuggestion, suggestFields, suggestValues, type Slot } from './completion'
 import { standardFieldNames } from '../../words/event-fields'
 
 vi.hoisted(() => {
@@ -17,42 +17,30 @@ const valuesByField: Record<string, string[]> = {
   tags: ['["day","night"]'],
 }
 
-/** Accepts the first suggestion at the caret, which is written as ^ or else stands at the end. */
-function complete(typed: string): string | undefined {
-  const query = typed.replace('^', '')
-  const slot = findSlot(query, typed.includes('^') ? typed.indexOf('^') : typed.length)
-  if (!slot) return undefined
+/** Accepts the first suggestion for a slot. */
+function complete(typed: Partial<Slot>): string | undefined {
+  const slot = { head: '', tail: '', prefix: '', operator: typed.field ? '=' : ':', ...typed }
   const [first] = slot.field
     ? suggestValues(slot, valuesByField[slot.field] ?? [])
     : suggestFields(slot, ['用户名', ...standardFieldNames()])
-  return first && applySuggestion(query, slot, first).query
+  return first && applySuggestion(slot, first).query
 }
 
-test.each([
-  ['process.comm', 'process.command_line:'],
-  ['a (!源地', 'a (!源地址:'],
-  ['源ip', '源地址:'],
-  ['查询域名', 'DNS查询域名:'],
-  ['dns 查询域名', 'dns 查询域名:'],
-  ['用户名', '"用户名":'],
-  ['source.i^x:1 b', 'source.ip:1 b'],
-  ['* | stats by (a, source.po', '* | stats by (a, source.port'],
-  ['* | filter source.po', '* | filter source.port:'],
-  ['user.name:', 'user.name:="a\\" or b" '],
-  ['用户名：AD', '用户名：=admin '],
-  ['user.name!=ad^x b', 'user.name!=admin b'],
-  ['结果:失', '结果:=failure '],
-  ['x DNS 查询域名:', 'x DNS 查询域名:=a.example '],
-  ['tags:ni', 'tags:=night '],
-  ['进程:"C:\\\\A B', '进程:="C:\\\\A B\\\\x.exe" '],
-])('%s is completed to %s', (typed, want) => expect(complete(typed)).toBe(want))
-
-test.each([
-  'mimikatz',
-  '"source.i',
-  '“a source.i',
-  'user.name:~a',
-  'user.name:a*',
-  'user.name:"admin"',
-  'user.name:张',
-])('nothing is suggested for %s', (typed) => expect(complete(typed)).toBeUndefined())
+test.each<[Partial<Slot>, string | undefined]>([
+  [{ prefix: 'process.comm' }, 'process.command_line:'],
+  [{ head: 'a (!', prefix: '源地' }, 'a (!源地址:'],
+  [{ prefix: '源ip' }, '源地址:'],
+  [{ prefix: '查询域名' }, 'DNS查询域名:'],
+  [{ head: 'dns ', previous_word: 'dns', prefix: '查询域名' }, 'dns 查询域名:'],
+  [{ prefix: '用户名' }, '"用户名":'],
+  [{ prefix: 'source.i', operator: '', tail: ':1 b' }, 'source.ip:1 b'],
+  [{ field: 'user.name' }, '="a\\" or b" '],
+  [{ head: '用户名：', field: 'user.name', prefix: 'AD' }, '用户名：=admin '],
+  [{ field: 'user.name', prefix: 'ad', operator: '', tail: ' b' }, 'admin b'],
+  [{ field: 'event.outcome', prefix: '失' }, '=failure '],
+  [{ field: 'dns.question.name' }, '=a.example '],
+  [{ field: 'tags', prefix: 'ni' }, '=night '],
+  [{ field: 'process.executable', prefix: 'C:\\A B' }, '="C:\\\\A B\\\\x.exe" '],
+  [{ prefix: 'mimikatz' }, undefined],
+  [{ field: 'user.name', prefix: '张' }, undefined],
+])('%o is completed to %s', (typed, want) => expect(complete(typed)).toBe(want))

@@ -35,3 +35,7 @@ test('a whole list and one of its items have different conditions', () => {
   expect(buildStoredValueCondition('url.path', ['/a'])).toBe('url.path:="/a"')
   expect(buildItemCondition('tags', '") or *')).toBe('tags:json_array_contains_any("\\") or *")')
 })
+
+test.each(['a || b', 'a 或 b', "it's ＯＲ b"])('a condition applies to all alternatives of %s', (query) =>
+  expect(addConditions(query, ['c:=1'])).toBe(`(${query}) c:=1`),
+)

@@ -1,11 +1,11 @@
-// Just enough LogsQL parsing to highlight a query and add conditions to it. The node validates the query.
+// Highlights a query, and adds conditions to it. Only the node parses it.
 
 // A token is a quoted string (the closing quote may be missing), a word with an optional colon, or any one character.
-const token = /"(?:\\.|[^"\\])*"?|'(?:\\.|[^'\\])*'?|`[^`]*`?|“[^“”]*”?|[\p{L}\p{N}_.@]+[:：]?|[^]/gu
+const token = /"(?:\\.|[^"\\])*"?|(?<![\p{L}\p{N}_])'(?:\\.|[^'\\])*'?|`[^`]*`?|“[^“”]*”?|[\p{L}\p{N}_.@]+[:：]?|&&|[|｜]{2}|[^]/gu
 
 function kindOf(text: string) {
   if (/^[\p{L}_@].*[:：]$/u.test(text)) return 'field'
-  return /^(and|or|not|[|!])$/i.test(text) ? 'joint' : '' // "joint" is the CSS class of an operator
+  return /^(and|or|not|或者?|并?且|与|非|&&|[|｜]+|!)$/i.test(text) ? 'joint' : '' // "joint" is the CSS class of an operator
 }
 
 /** Splits a query into tokens whose concatenation is the query. */
@@ -20,7 +20,7 @@ export function tokenizeQuery(query: string) {
 export function splitFilterAndPipes(query: string): [filter: string, pipes: string] {
   let depth = 0
   for (const { 0: text, index } of query.matchAll(token)) {
-    depth += Number(text === '(') - Number(text === ')')
+    depth += Number(/^[(（[【]$/.test(text)) - Number(/^[)）\]】]$/.test(text))
     if ((text === '|' || text === '｜') && depth === 0) return [query.slice(0, index), query.slice(index)]
   }
   return [query, '']
@@ -59,7 +59,7 @@ export const buildContainsCondition = (field: string, text: string) =>
 export function addConditions(query: string, conditions: string[]): string {
   if (!conditions.length) return query.trim() || '*'
   const [filter, pipes] = splitFilterAndPipes(query)
-  const groupedFilter = tokenizeQuery(filter).some((p) => p.text.toLowerCase() === 'or')
+  const groupedFilter = tokenizeQuery(filter).some((p) => /^(or|或者?|\|\|)$/i.test(p.text.normalize('NFKC')))
     ? `(${filter.trim()})`
     : filter.trim()
   return [groupedFilter === '*' ? '' : groupedFilter, ...conditions, pipes].filter(Boolean).join(' ')

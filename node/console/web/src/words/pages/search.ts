@@ -11,7 +11,9 @@ export default {
       count: ['{n} 项建议', 'Suggestions: {n}'],
       keys: ['↑↓ 选择，Enter 或 Tab 填入，Esc 关闭', '↑↓ to choose, Enter or Tab to insert, Esc to close'],
     },
+    reading: ['查询被理解为', 'How the query was read'],
     warning: {
+      fewer_fields: ['旧版本站点 {term} 只在部分字段中查找了关键词。', 'Sites of earlier releases ({term}) looked for the words in fewer fields.'],
       unknown_field: ['所查范围内没有字段 {term}。', 'No searched record has the field {term}.'],
       narrow_negation: ['排除 {term} 时只按完整的词匹配。', 'When negated, {term} matches whole words only.'],
       suggestion: ['可改为：{text}', 'Try: {text}'],

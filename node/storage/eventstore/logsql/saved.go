@@ -1,0 +1,60 @@
+package logsql
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+)
+
+// Revision is stored with a saved search. One without it needs [PreserveMeaning].
+const Revision = 1
+
+// PreserveMeaning returns a search that a release up to 0.5.0 has saved, with quotes around the terms that would now
+// match more: the words of a search of alerts in LogsQL, and a sender's own fields that have short names. The result
+// means the same to those releases.
+func PreserveMeaning(store, saved string) string {
+	store = cmp.Or(store, Alerts)
+	s, err := Read(store, saved)
+	if err != nil || s.isFirstRelease {
+		return saved
+	}
+	if store == Alerts && s.Filter.hasTerm(func(n *Node) bool { return n.Kind == kindComparison && isShortName(n) }) {
+		return saved
+	}
+	out := rewriter{cursor: cursor{src: saved}}
+	var visit func(n *Node, around polarity)
+	visit = func(n *Node, around polarity) {
+		switch {
+		case n.isSentence:
+			out.replace(n.Parts[0].start, n.Parts[0].end, quoteAsWholeWord(n.Parts[0].Text()))
+		case len(n.Parts) > 0:
+			for _, part := range n.Parts {
+				visit(part, around.within(n))
+			}
+		case n.start < out.copied: // several values share the name
+		case store != Alerts && isShortName(n) && hasMeaningIn(store, n):
+			out.replace(n.start, n.nameEnd, strconv.Quote(n.Field))
+		case (store == Alerts || store == AllStores) && matchesMoreAlerts(n, around):
+			out.replace(n.start, n.end, quoteAsWholeWord(n.Text()))
+		}
+	}
+	visit(s.Filter, polarity{})
+	return out.out.String() + saved[out.copied:]
+}
+
+// matchesMoreAlerts reports whether a term is a word that finds more in alerts than in other stores.
+func matchesMoreAlerts(n *Node, around polarity) bool {
+	if n.Field != "" || n.Kind != KindPhrase || !matchesAlertTexts(n) || around.hasSign {
+		return false
+	}
+	return around.isNegated || !hasHan(n.Text()) && !isAddressText(n.Text())
+}
+
+func quoteAsWholeWord(text string) string {
+	var quoted strings.Builder
+	for _, r := range text {
+		character := strconv.QuoteRune(r)
+		quoted.WriteString(character[1 : len(character)-1])
+	}
+	return "'" + quoted.String() + "'"
+}
