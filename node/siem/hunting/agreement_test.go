@@ -56,7 +56,7 @@ func newSampleSite(t *testing.T, random *rand.Rand) *sampleSite {
 		payload, err := alertcodec.EncodeAlert(&wire.Alert{
 			Id: id[:], Timestamp: at, Detected: at, Detector: "signature", Node: "n1", Count: 1, Gid: 1,
 			SignatureId: pickOne[uint64](random, 0, 2001, 2002), Severity: pickOne[uint32](random, 1, 2, 3),
-			Signature: pickOne(random, "ET SCAN Nmap", "MSSQL brute force", "SQL注入尝试", "用户admin登录失败", "来自10.106.8.11的扫描"),
+			Signature: pickOne(random, "ET SCAN Nmap", "MSSQL brute force", "SQL注入尝试", "SQL 注入", "用户admin登录失败", "来自10.106.8.11的扫描"),
 			Category:  pickOne(random, "", "Network Trojan", "扫描"), Proto: pickOne(random, "TCP", "UDP"),
 			SrcIp: address(), DestIp: address(), SrcPort: pickOne[uint32](random, 443, 50000), DestPort: pickOne[uint32](random, 0, 443, 8080),
 		})
@@ -94,7 +94,7 @@ func newLedger(t *testing.T, alerts []journal.Record) *records.Reader {
 
 func (s *sampleSite) randomTerm(random *rand.Rand) string {
 	pick := func(items ...string) string { return pickOne(random, items...) }
-	word := pick("scan", "SQL", "rce", "admin", "扫描", "登录失败", "trojan", "tcp", "8080")
+	word := pick("scan", "SQL", "rce", "admin", "扫描", "登录失败", "trojan", "tcp", "8080", "SQL注入")
 	address := pick(sampleAddresses...)
 	network := pick(address, "10.106.8.0/24", "10.106.8.5-10.106.9.30", "2001:db8::/32")
 	order := pick("=", "!=", "<", ">=", " = ", "＞")

@@ -44,7 +44,8 @@ func (s *Site) encryptedSearchTerms(q *wire.Query, masking *privacy.Transforms) 
 // some values, such as a rule's priority, and cannot find a substring of an encrypted value.
 func (s *Site) needsLedgerSearch(q *wire.Query) bool {
 	parsed, err := logsql.Parse(logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text, time.Now(), nil)
-	return err == nil && (parsed.NeedsLedger() || s.Seals != nil && parsed.MatchesSubstring)
+	listsLedgerValues := logsql.IsLedgerColumn(q.GetFigure().GetField())
+	return err == nil && (listsLedgerValues || parsed.NeedsLedger() || s.Seals != nil && parsed.MatchesSubstring)
 }
 
 // checkAllowedFields refuses a query from another site that filters or aggregates on fields that may not leave this

@@ -19,3 +19,11 @@ func TestFormatSpanKeepsSignificantZeros(t *testing.T) {
 		}
 	}
 }
+
+func TestASearchOfAnEarlierReleaseKeepsItsMeaning(t *testing.T) {
+	for body, want := range map[string]string{`{"expr":"rce"}`: "'rce'", `{"expr":"rce","syntax":1}`: "rce"} {
+		if got, err := decodeSavedSearch([]byte(body)); err != nil || got.Expr != want {
+			t.Errorf("%s: got %s and %v, want %s", body, got.Expr, err, want)
+		}
+	}
+}

@@ -88,7 +88,11 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 		expanded.UnknownFields = append(expanded.UnknownFields,
 			logsql.ExpandFor(r.Store, logsql.HasField(r.Top)).UnknownFields...)
 	}
-	for _, w := range expanded.Warnings(lacks) {
+	found := expanded.Warnings(lacks)
+	if result.Matched == 0 && expanded.Search != nil {
+		found = append(found, expanded.Search.ListDoubts(r.Store)...)
+	}
+	for _, w := range found {
 		list = append(list, api.QueryWarning(w))
 	}
 	names := slices.DeleteFunc(listUnprovenFields(r, result, expanded), func(name string) bool {

@@ -79,7 +79,7 @@ func Encode(store, input string, maxBytes int) (Encoded, error) {
 	}
 	encoded := Encoded{Reading: x.Search.String()}
 	var candidates []string
-	needsLedger := x.Filter.hasTerm(isLedgerTerm)
+	needsLedger := x.Filter.hasTerm(isLedgerTerm) || store == Alerts && pipesReadLedger(x.Text)
 	translation := translateToFieldSyntax(x.Search)
 	carrier := carrierPrefix + strconv.Quote(AlignTimeBuckets(x.Search.Text())) + " or "
 	// The first release reads only the field=value syntax, and the later ones read a rule's priority only in it.
@@ -107,7 +107,8 @@ func Encode(store, input string, maxBytes int) (Encoded, error) {
 	}
 	// Each site then expands the search itself. Earlier releases would misread short names.
 	encoded.Text = AlignTimeBuckets(x.Search.Text())
-	if len(encoded.Text) > maxBytes || x.Search.Filter.hasTerm(isShortName) {
+	hasShortName := x.Search.Filter.hasTerm(func(n *Node) bool { return isShortName(n) && (store == Alerts || hasMeaningIn(store, n)) })
+	if len(encoded.Text) > maxBytes || hasShortName {
 		return Encoded{}, tooManyTermsError(x.Search, len(x.Search.input)*maxBytes/len(candidates[len(candidates)-1]))
 	}
 	return encoded, nil

@@ -75,7 +75,7 @@ type expander struct {
 // expandedTerm lets an error of the engine be traced to the user's input.
 type expandedTerm struct {
 	text  string
-	start int
+	typed *Node
 }
 
 // polarity describes the negations around a term.
@@ -125,20 +125,33 @@ func (e *expander) expandText(input string) Expansion {
 	return x
 }
 
+// explainedPipes are the pipes for which the engine's own errors are translated. The list is read-only.
+var explainedPipes = []string{"stats", "sort", "top", "uniq", "limit", "head", "fields", "rename", "math", "extract"}
+
 // traceError finds the term or the pipe that the engine refuses.
 func (e *expander) traceError(s *Search, whole error) error {
 	var refusal *Error
 	for _, term := range e.terms {
-		if _, err := Parse(term.text, time.Now(), nil); errors.As(err, &refusal) {
-			return errorAt(s.input, term.start, "%s", refusal.Reason)
+		_, err := Parse(term.text, time.Now(), nil)
+		switch {
+		case !errors.As(err, &refusal):
+		case term.typed.Kind == KindRegexp || strings.HasPrefix(refusal.Reason, "the time range"):
+			return errorAt(s.input, term.typed.valueStart, "%s", refusal.Reason)
+		default:
+			return errorAt(s.input, term.typed.valueStart, "%.60q is not a valid condition", formatReading(term.typed))
 		}
 	}
 	const prefix = "* | "
 	for _, pipe := range s.Pipes {
-		if _, err := Parse(prefix+pipe.Text, time.Now(), nil); errors.As(err, &refusal) {
-			offset := offsetOfColumn(pipe.Text, refusal.Column-len(prefix))
-			return errorAt(s.input, max(pipe.start, pipe.inputOffset(offset)), "%s", refusal.Reason)
+		if _, err := Parse(prefix+pipe.Text, time.Now(), nil); !errors.As(err, &refusal) {
+			continue
 		}
+		offset := max(pipe.start, pipe.inputOffset(offsetOfColumn(pipe.Text, refusal.Column-len(prefix))))
+		name, _, _ := strings.Cut(pipe.Text, " ")
+		if slices.Contains(explainedPipes, name) || strings.HasPrefix(refusal.Reason, "unexpected pipe name") {
+			return errorAt(s.input, offset, "%s", refusal.Reason)
+		}
+		return errorAt(s.input, offset, "the arguments of the pipe %q are wrong here", name)
 	}
 	if errors.As(whole, &refusal) {
 		return &Error{Column: 1, Reason: refusal.Reason}
@@ -185,7 +198,7 @@ func (e *expander) expandAndCount(n *Node, around polarity) (*Node, error) {
 		return nil, err
 	}
 	text := expanded.String()
-	e.terms = append(e.terms, expandedTerm{text, n.valueStart})
+	e.terms = append(e.terms, expandedTerm{text, n})
 	e.bytes += len(text) + len(" or ")
 	if e.bytes+len(e.input) > textMax {
 		return nil, errorAt(e.input, n.start, "the search has too many terms from here on: split it, or write field:in(a, b)")
@@ -203,8 +216,10 @@ func (e *expander) expandTerm(n *Node, around polarity) (*Node, error) {
 		return e.expandStore(n)
 	case isShortName(n) && !e.isInPipe:
 		return e.expandShortName(n, around)
+	case isAlertLabel(n) && !e.isFirstRelease && !e.isInPipe:
+		return e.expandAlertLabel(n, around)
 	}
-	isAlertField := isStandardField(n.Field) || strings.HasPrefix(n.Field, "rule.metadata.") || n.isFieldQuoted
+	isAlertField := isStandardField(n.Field) || strings.HasPrefix(n.Field, metadataPrefix) || n.isFieldQuoted
 	if e.isFirstRelease || e.searchesOnlyAlerts() && n.Kind == kindComparison && !isAlertField {
 		return nil, e.unknownFieldError(n)
 	}

@@ -12,7 +12,10 @@ import (
 	"fengsui/internal/lazyregexp"
 )
 
-const severityField = "event.severity"
+const (
+	severityField  = "event.severity"
+	metadataPrefix = "rule.metadata."
+)
 
 var (
 	numberRange = lazyregexp.New(`^(\d+)(?:-|~|\.\.|至|到)(\d+)$`)
@@ -130,11 +133,11 @@ func numberSeverities(n *Node) *Node {
 // expandComparison translates field=value, field>value and field~value.
 func (e *expander) expandComparison(n *Node) (*Node, error) {
 	text := n.Text()
-	isWildcard := n.quote == 0 && strings.Contains(text, "*")
+	hasStar := n.quote == 0 && strings.Contains(text, "*")
 	switch {
 	case n.Operator == "~":
 		return newContains(n.Field, text), nil
-	case isWildcard && n.Operator == "=":
+	case hasStar && n.Operator == "=":
 		return newWildcardFilter(n.Field, text), nil
 	case n.Field == severityField || holdsNumbers(n.Field):
 		return e.compareNumber(n)
@@ -150,6 +153,10 @@ func (e *expander) expandComparison(n *Node) (*Node, error) {
 		return newOrder(n.Field, n.Operator, text), nil
 	}
 	alternatives := []*Node{newTerm(KindEqual, n.Field, text), findStoredValues(n.Field, text)}
+	// The metadata of an alert are lists.
+	if strings.HasPrefix(n.Field, metadataPrefix) && e.store != Logs && e.store != Events {
+		alternatives = append(alternatives, newTerm("json_array_contains_any", n.Field, text, strings.Join(splitScripts(text), " ")))
+	}
 	return join(KindOr, append(alternatives, e.matchNetwork(n.Field, text, true /* wholeValue */)...)...), nil
 }
 
@@ -226,12 +233,15 @@ func patternInText(pattern string) string {
 	return text
 }
 
-func translateStars(pattern string) string {
-	pieces := strings.Split(pattern, "*")
-	for i, piece := range pieces {
-		pieces[i] = regexp.QuoteMeta(piece)
+func translateStars(pattern string) string { return joinLiterals(strings.Split(pattern, "*"), ".*") }
+
+// joinLiterals returns a regular expression for texts with a pattern between them.
+func joinLiterals(texts []string, between string) string {
+	quoted := make([]string, len(texts))
+	for i, text := range texts {
+		quoted[i] = regexp.QuoteMeta(text)
 	}
-	return strings.Join(pieces, ".*")
+	return strings.Join(quoted, between)
 }
 
 // findStoredValues returns a filter for the values that the console shows as text, such as tcp for TCP, or nil.

@@ -26,7 +26,7 @@ func translateToFieldSyntax(s *Search) fieldTranslation {
 	t := fieldTranslation{isExact: true}
 	not := func(n *Node) string {
 		// A sign excludes less of a word or a network than "not" does.
-		if n.Operator == "!" && n.hasTerm(func(term *Node) bool { return term.Field == "" }) {
+		if n.Operator == "!" && n.hasTerm(func(term *Node) bool { return term.Field == "" || strings.Contains(term.Text(), "/") }) {
 			t.failed = true
 		}
 		return "not "
@@ -57,7 +57,7 @@ func (t *fieldTranslation) translateTerm(n *Node) (alternatives []string) {
 	switch {
 	case n.Kind == KindTime:
 		return translatePeriod("time", n.source)
-	case n.Field == "" && n.Kind == KindPhrase && matchesAlertTexts(n):
+	case n.Field == "" && n.Kind == KindPhrase && isLoose(n):
 		t.hasWords = true
 		return translateWord(n.Text())
 	}

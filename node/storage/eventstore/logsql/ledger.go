@@ -31,8 +31,20 @@ func isLedgerField(name string) bool { return strings.HasPrefix(name, ledgerPref
 
 func isLedgerTerm(n *Node) bool { return isLedgerField(n.Field) }
 
-// NeedsLedger reports whether the query tests values that the event store lacks.
-func (q *Query) NeedsLedger() bool { return slices.ContainsFunc(q.FieldNames, isLedgerField) }
+// ledgerColumns holds the short names by which statistics can group alerts in the ledger. It is read-only.
+var ledgerColumns = map[string]string{"severity": ledgerPriority, "gid": ledgerGID}
+
+// IsLedgerColumn reports whether only the ledger can group alerts by a name.
+func IsLedgerColumn(name string) bool { return ledgerColumns[name] != "" }
+
+func pipesReadLedger(query string) bool {
+	return slices.ContainsFunc(PipeFields(query), IsLedgerColumn)
+}
+
+// NeedsLedger reports whether a query for alerts reads values that the event store lacks.
+func (q *Query) NeedsLedger() bool {
+	return slices.ContainsFunc(q.FieldNames, isLedgerField) || pipesReadLedger(q.Text)
+}
 
 // getValue is like Get, and also knows the fields that only the ledger has.
 func (r *Row) getValue(field string) string {

@@ -132,6 +132,14 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 		if err != nil || got.filter.String() != want.String() {
 			t.Fatalf("%s: %v, want %s (%v)", text, got, want, err)
 		}
+		s, err := Read(Logs, text)
+		if err != nil {
+			t.Fatalf("Read(%s) = %v, want no error", text, err)
+		}
+		printed, err := logstorage.ParseFilterAtTimestamp(s.Filter.String(), now().UnixNano())
+		if err != nil || printed.String() != want.String() {
+			t.Fatalf("%s: got the tree %s and %v, want %s", text, s.Filter, err, want)
+		}
 	}
 	if parsed < 3000 {
 		t.Errorf("only %d of 5000 texts were filters", parsed)

@@ -123,7 +123,7 @@ func (p *parser) parseAnd(field *Node) (*Node, error) {
 			p.pos++
 		case next.isStrayQuote():
 			return nil, p.errorAt(next, "the quote is not closed")
-		case !next.spaceBefore && !p.peek(-1).is(")") && !p.isFirstRelease:
+		case !next.spaceBefore && !p.peek(-1).is(")") && !p.isFirstRelease && !p.isPlain:
 			return nil, p.errorAt(next, "%s is ambiguous here: put a space before it, or the whole text in quotes", describe(next))
 		}
 	}
@@ -139,7 +139,7 @@ func (p *parser) parseOperand(field *Node) (*Node, error) {
 		return nil, p.errorAt(t, "a value must stand here, not %s", describe(t))
 	case p.atFilterEnd():
 		return nil, p.errorAt(t, "a field or a word must stand here, not %s", describe(t))
-	case (p.atAnd() || p.atOr()) && (!followsColon || t.spaceBefore):
+	case (p.atAnd() || p.atOr()) && (!followsColon || t.spaceBefore) && !p.isPlain:
 		return nil, p.errorAt(t, "%s has nothing on its left", describe(t))
 	case t.is("!", "-") || p.atKeyword("not") || p.atKeyword(exactNot) && !followsColon:
 		return p.parseNot(field)

@@ -263,7 +263,7 @@ func (p *parser) parseCondition(n *Node) (*Node, error) {
 		return n, nil
 	}
 	operator := p.readOperator()
-	if operator != "" && n.Field == "" && p.current().spaceBefore {
+	if operator != "" && n.Field == "" && p.current().spaceBefore && !p.isPlain {
 		return nil, p.errorAt(first, "a field or a word must stand here, not %s", describe(first))
 	}
 	if err := p.parseText(n, strings.TrimPrefix(operator, "!")); err != nil {
@@ -355,7 +355,7 @@ func (p *parser) classifyText(n *Node, operator string, hasLeadingStar, hasTrail
 	default:
 		n.Kind = KindPhrase
 	}
-	if isAmbiguousText(n) || n.Kind == KindOrder && (hasLeadingStar || hasTrailingStar) {
+	if !p.isPlain && (isAmbiguousText(n) || n.Kind == KindOrder && (hasLeadingStar || hasTrailingStar)) {
 		return errorAt(p.input, n.valueStart, "%.60q is ambiguous: put a text in quotes, and join terms with and or or", n.Text())
 	}
 	return nil
@@ -443,7 +443,8 @@ func (p *parser) addSpelledConditions(n *Node) *Node {
 			groups = append(groups, nil)
 		}
 		term := newTerm(KindPhrase, field, clause)
-		if !isKnownName(field) || isTimeField(term) || !plainValue.MatchString(clause) {
+		isField := isKnownName(field) || strings.HasPrefix(field, metadataPrefix)
+		if !isField || isTimeField(term) || !plainValue.MatchString(clause) {
 			return n
 		}
 		if _, err := (&expander{store: Alerts}).expand(term, polarity{}); err != nil {

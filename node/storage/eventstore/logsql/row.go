@@ -111,6 +111,9 @@ func (r *Row) resolveFormatted() {
 
 // Get returns a field's value, or "" if it has none. The string is valid only as long as the row is.
 func (r *Row) Get(name string) string {
+	if IsLedgerColumn(name) && r.Ledger != (LedgerValues{}) {
+		return r.getValue(ledgerColumns[name])
+	}
 	name = Column(name)
 	for i := range r.fields {
 		if r.fields[i].Name == name {

@@ -10,8 +10,8 @@ import (
 const Revision = 1
 
 // PreserveMeaning returns a search that a release up to 0.5.0 has saved, with quotes around the terms that would now
-// match more: the words of a search of alerts in LogsQL, and a sender's own fields that have short names. The result
-// means the same to those releases.
+// match more: words (see isLoose), and a sender's own fields that have short names. The result means the same to those
+// releases.
 func PreserveMeaning(store, saved string) string {
 	store = cmp.Or(store, Alerts)
 	s, err := Read(store, saved)
@@ -31,20 +31,28 @@ func PreserveMeaning(store, saved string) string {
 			for _, part := range n.Parts {
 				visit(part, around.within(n))
 			}
-		case n.start < out.copied: // several values share the name
-		case store != Alerts && isShortName(n) && hasMeaningIn(store, n):
-			out.replace(n.start, n.nameEnd, strconv.Quote(n.Field))
-		case (store == Alerts || store == AllStores) && matchesMoreAlerts(n, around):
-			out.replace(n.start, n.end, quoteAsWholeWord(n.Text()))
+		default:
+			isOwnField := store != Alerts && (isAlertLabel(n) || isShortName(n) && hasMeaningIn(store, n))
+			if isOwnField && n.start >= out.copied { // several values may share the name
+				out.replace(n.start, n.nameEnd, strconv.Quote(n.Field))
+			}
+			matchesMore := (store == Alerts || store == AllStores) && matchesMoreAlerts(n, around) || hasOptionalSpace(n) && !around.isNegated
+			if matchesMore && n.valueStart >= out.copied {
+				out.replace(n.valueStart, n.end, quoteAsWholeWord(n.Text()))
+			}
 		}
 	}
 	visit(s.Filter, polarity{})
-	return out.out.String() + saved[out.copied:]
+	quoted := out.out.String() + saved[out.copied:]
+	if _, err := Read(store, quoted); err != nil { // a stray quote has found a partner
+		return saved
+	}
+	return quoted
 }
 
 // matchesMoreAlerts reports whether a term is a word that finds more in alerts than in other stores.
 func matchesMoreAlerts(n *Node, around polarity) bool {
-	if n.Field != "" || n.Kind != KindPhrase || !matchesAlertTexts(n) || around.hasSign {
+	if n.Field != "" || n.Kind != KindPhrase || !isLoose(n) || around.hasSign {
 		return false
 	}
 	return around.isNegated || !hasHan(n.Text()) && !isAddressText(n.Text())

@@ -27,6 +27,7 @@ func alertRow() *Row {
 	} {
 		e.Str(e.Name(name), value)
 	}
+	e.Strs(e.Name("rule.metadata.title_zh"), []string{"SQL 注入"})
 	e.Addr(event.SourceIP, netip.MustParseAddr("10.1.2.3"))
 	e.Uint(event.SourcePort, 44211)
 	e.Addr(event.DestinationIP, netip.MustParseAddr("2001:db8::7"))
@@ -85,7 +86,7 @@ func TestShortNamesMatchAsInTheFirstRelease(t *testing.T) {
 
 func TestBothSyntaxesMayBeMixed(t *testing.T) {
 	checkMatches(t, Alerts, alertRow(), true, "10.1.2.3 severity=1", "source.ip:10.0.0.0/8 severity=1 木马", "severity>=高危",
-		"severity:1", "msg:beacon", "'beacon' gid in (1, 77)", "!eaco", "C# severity=1")
+		"告警名称=SQL注入", "severity:1", "msg:beacon", "'beacon' gid in (1, 77)", "!eaco", "C# severity=1")
 	checkMatches(t, Alerts, alertRow(), false, "10.1.2.3 severity=2", "'eaco'", "C# severity=2", "2027 (_time:1h or x)")
 	for _, store := range []string{Alerts, Events, AllStores} {
 		checkMatches(t, store, alertRow(), true,
@@ -94,10 +95,12 @@ func TestBothSyntaxesMayBeMixed(t *testing.T) {
 			"source.ip:10.1.2.1-10.1.2.9", "10.1.2.1-9", "src_ip=10.1.*", "source.ip:in(10.0.0.0/8)", "１０．１．２．３", "10.1.2.3:44211",
 			`ip=="10.1.2.3"&&port="80"`, "没有||木马", "没有 或 木马 且 非 扫描", "级别≥中危", "级别：高", "协议=HTTP", "协议：TCP", "攻击结果=失败",
 			"消息~beacon", "destination.port:[1 TO 80]", `C:\temp\new.exe`, `"C:\temp\new.exe"`, "http://a.example.com/x?id=1",
-			"li@example.com", "*.example.com", "00:1a:2b:3c:4d:5e", "it's", "\u200b10.1.2.3")
+			"li@example.com", "*.example.com", "00:1a:2b:3c:4d:5e", "it's", "possible木马", "消息：木马Beacon", "等级：高危", "等级>=中危",
+			"10[.]1[.]2[.]3", "\u200b10.1.2.3")
 		checkMatches(t, store, alertRow(), false,
 			"10.1.2.3 dest_port=81", "端口：81", "源地址：10.1.2.3，目的端口：81", "10.1.2.4-9", "10.1.2.3:80", "非 木", "非（木 或 没有）",
-			"not source.ip = 10.1.2.3", "目的端口 not in (80)", "*.example.co", `"dest_port"=80`)
+			"not source.ip = 10.1.2.3", "目的端口 not in (80)", "*.example.co", "NOT 源地址:10.0.0.0/8", "'possible木马'",
+			"等级：低危", `"dest_port"=80`)
 	}
 }
 
@@ -184,6 +187,9 @@ func TestMistakesHaveAPositionAndAreExplainedInChinese(t *testing.T) {
 		{"eval(x)", 5, "ambiguous"},
 		{"<script>", 2, "ambiguous"},
 		{`a b:~"("`, 6, "regexp"},
+		{"x {a=", 3, "not a valid condition"},
+		{"* | sample x", 12, "arguments of the pipe"},
+		{"* | stats count by", 17, "stats"},
 		{"a |", 3, "must follow"},
 		{"源端口=1 ｜ nonsense 5", 9, "nonsense"},
 		{strings.Repeat("(", 200), 91, "nested deeper"},
@@ -230,10 +236,25 @@ func TestSavedSearchesKeepTheirMeaning(t *testing.T) {
 		{Alerts, "rce severity=1", "rce severity=1"},
 		{Logs, "rce action=deny port:(1 or 2) msg:x 端口：80", `rce "action"=deny "port":(1 or 2) msg:x '端口：80'`},
 		{AllStores, "rce severity=1", `'rce' "severity"=1`},
+		{Logs, "消息：SQL注入 等级=高", `消息：'SQL注入' "等级"=高`},
 		{Alerts, "a (", "a ("},
 	} {
 		if got := PreserveMeaning(c.store, c.saved); got != c.want {
 			t.Errorf("PreserveMeaning(%s, %s) = %s, want %s", c.store, c.saved, got, c.want)
+		}
+	}
+}
+
+func TestAnEmptyResultNamesTheTermsThatMayBeMeantOtherwise(t *testing.T) {
+	for typed, want := range map[string]string{
+		"注入或扫描": "注入 or 扫描", "a 注入，扫描": "注入 or 扫描", "msg like x": "~", "msg~注入": "告警名称:注入", `"注入或扫描" 端口：80 x`: "",
+	} {
+		got := ""
+		for _, warning := range ExpandFor(Alerts, typed).Search.ListDoubts(Alerts) {
+			got += warning.Suggestion
+		}
+		if got != want {
+			t.Errorf("%s: got the suggestions %q, want %q", typed, got, want)
 		}
 	}
 }
@@ -272,6 +293,7 @@ func FuzzRead(f *testing.F) {
 	for _, seed := range []string{
 		`sid=1 or (not msg~"a\"b" and ip=10.0.0.0/8)`, "端口 in （1，80） 且 非 木马", "time>2027/1/2 3:00 _time:[2026, now) offset 1h",
 		"a*b *c* 'd'* x:!=y {a=\"b\"} i(e*) z:range(1, 2]", "源地址：10.1.2.3，端口：80", firstReleasePrefix + "gid>1 a:b",
+		"非 ip::#note\nseverity",
 		"severity=1 | stats count, dc(a) if (b>1) n by c | sort -n | where n>1",
 	} {
 		f.Add(seed, true)
@@ -291,6 +313,9 @@ func FuzzRead(f *testing.F) {
 			t.Fatalf("%q: got %v, want an error with a position", typed, err)
 		}
 		x := ExpandFor(store, typed)
+		if x.Search != nil {
+			x.Search.ListDoubts(store)
+		}
 		if err != nil || x.Search == nil || len(x.Search.Pipes) > 0 || x.Search.options != "" {
 			return
 		}

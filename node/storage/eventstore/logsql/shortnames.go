@@ -54,6 +54,29 @@ var synonyms = map[string]string{
 	"目标ip": "dest_ip", "目标地址": "dest_ip", "目的ip地址": "dest_ip", "目标端口": "dest_port",
 }
 
+// alertLabels holds the headings of lists of alerts, and their usual variants. They are not in labels.txt, because the
+// logs of devices have them in their text. It is read-only.
+var alertLabels = map[string]string{
+	"等级": severityField, "告警等级": severityField, "告警级别": severityField, "风险等级": severityField, "威胁等级": severityField,
+	"攻击者": "fengsui.alert.attacker", "攻击ip": "fengsui.alert.attacker", "受害者": "fengsui.alert.victim", "受害ip": "fengsui.alert.victim",
+}
+
+func isAlertLabel(n *Node) bool {
+	return !n.isFieldQuoted && alertLabels[strings.ToLower(n.Field)] != ""
+}
+
+func (e *expander) expandAlertLabel(n *Node, around polarity) (*Node, error) {
+	standard, err := e.expandField(n.withField(alertLabels[strings.ToLower(n.Field)]), around)
+	if e.searchesOnlyAlerts() {
+		return standard, err
+	}
+	if err != nil {
+		e.recordField(n)
+	}
+	own, err := e.expandField(n, around)
+	return join(KindOr, standard, own), err
+}
+
 // alertTextFields are the fields of an alert in which a word also matches as a part of a longer one.
 var alertTextFields = []string{"message", "rule.category", "threat.indicator.name", "fengsui.site", "observer.name"}
 
@@ -80,10 +103,16 @@ func isShortTimeName(n *Node) bool {
 	return ok && name.valueType == event.TypeTime
 }
 
-func isKnownName(name string) bool { return isStandardField(name) || isShortName(&Node{Field: name}) }
+func isKnownName(name string) bool {
+	n := &Node{Field: name}
+	return isStandardField(name) || isShortName(n) || isAlertLabel(n)
+}
 
 // fieldOfShortName returns the one stored field that a name such as src_ip stands for.
 func fieldOfShortName(name string) (field string, ok bool) {
+	if field, ok := alertLabels[strings.ToLower(name)]; ok {
+		return field, true
+	}
 	fields := shortNames[canonicalShortName(name)].fields
 	if len(fields) != 1 || isLedgerField(fields[0]) {
 		return "", false
@@ -119,19 +148,19 @@ func (e *expander) expandShortName(n *Node, around polarity) (*Node, error) {
 	}
 	ownTerm := n.clone()
 	ownTerm.isFieldQuoted = true
-	own, ownErr := e.expandField(ownTerm, around)
 	switch {
 	case err != nil && n.Kind == kindComparison && isEndpointName(n.Field):
 		return nil, err
 	case err != nil, !hasMeaningIn(e.store, n), e.store != AllStores && standard.hasTerm(isLedgerTerm):
 		e.recordField(n)
-		return own, ownErr
+		return e.expandField(ownTerm, around)
 	case !hasMeaningIn(Logs, n):
 		standard = join(KindAnd, newTerm(KindEqual, "event.dataset", "alert"), standard)
 	case isShortTimeName(n): // the text of a sender's own field is no time to compare
 		return standard, nil
 	}
-	return join(KindOr, standard, own), ownErr
+	own, err := e.expandField(ownTerm, polarity{})
+	return join(KindOr, standard, own), err
 }
 
 func (e *expander) expandStandardMeaning(n *Node, around polarity) (*Node, error) {

@@ -111,10 +111,10 @@ func tokenize(s string) []token {
 // tokenizeInput splits a typed search. Unlike the engine, it knows && and ||, takes # and ' inside a word for text, and
 // accepts any backslash in quotes.
 func tokenizeInput(s string) []token {
-	return splitTokens(s, func(rest string, attached *token) int {
+	tokens := splitTokens(s, func(rest string, attached *token) int {
 		r, size := utf8.DecodeRuneInString(rest)
 		switch {
-		case r == '#' && (attached == nil || attached.isQuoted() || attached.is(")")):
+		case r == '#' && (attached == nil || attached.isQuoted() || attached.is(")") || strings.Contains(rest, "\n")):
 			return 0
 		case r == '\'' && attached != nil && attached.isWord():
 			return 1
@@ -125,6 +125,11 @@ func tokenizeInput(s string) []token {
 		}
 		return tokenLen(rest, r, size)
 	})
+	// A comment separates tokens as a space does.
+	for i := 1; i < len(tokens); i++ {
+		tokens[i].spaceBefore = tokens[i].start > tokens[i-1].end
+	}
+	return tokens
 }
 
 // tokenizeFirstRelease splits a search of the first release, in which a word ends only at a space or an operator.

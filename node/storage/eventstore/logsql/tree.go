@@ -251,7 +251,7 @@ func formatReading(n *Node) string {
 			return formatComparedField(n) + n.Operator + strconv.Quote(n.Text())
 		case n.Kind == KindPhrase && n.quote == 0 && n.Field != "":
 			return formatComparedField(n) + ":" + n.Text()
-		case n.Kind == KindPhrase && n.quote == 0 && isAddressText(n.Text()):
+		case n.Kind == KindPhrase && n.quote == 0 && (isAddressText(n.Text()) || strings.Contains(n.Text(), "[.]")):
 			return n.Text()
 		case n.Kind == KindPhrase && n.quote == 0:
 			return strconv.Quote(n.Text())
@@ -264,7 +264,7 @@ func formatReading(n *Node) string {
 }
 
 func formatComparedField(n *Node) string {
-	if isShortName(n) {
+	if isShortName(n) || isAlertLabel(n) {
 		return n.Field
 	}
 	return formatField(n)

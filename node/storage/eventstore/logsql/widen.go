@@ -2,7 +2,6 @@ package logsql
 
 import (
 	"net/netip"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,9 +42,9 @@ func holdsText(name string) bool {
 	return !known || typ == event.TypeText
 }
 
-// matchesAlertTexts reports whether a word also matches inside the longer words of alertTextFields. In single quotes it
-// does not.
-func matchesAlertTexts(n *Node) bool { return (n.quote == 0 || n.quote == '"') && n.Text() != "" }
+// isLoose reports whether a word also matches in other spellings, and inside the longer words of alertTextFields. In
+// single quotes it does not.
+func isLoose(n *Node) bool { return (n.quote == 0 || n.quote == '"') && n.Text() != "" }
 
 // expandWord expands a term without a field.
 func (e *expander) expandWord(n *Node, around polarity) *Node {
@@ -57,7 +56,7 @@ func (e *expander) expandWord(n *Node, around polarity) *Node {
 		return e.widen(n, around)
 	}
 	var alternatives []*Node
-	isAlertWord := e.store == Alerts && matchesAlertTexts(n) && !around.hasSign
+	isAlertWord := e.store == Alerts && isLoose(n) && !around.hasSign
 	if isAlertWord {
 		around = polarity{} // "not" excludes all alerts that the word finds
 	}
@@ -80,8 +79,11 @@ func (e *expander) expandWord(n *Node, around polarity) *Node {
 // unquoted address with its port. It returns nil for other words.
 func (e *expander) matchOtherSpellings(n *Node) *Node {
 	text := foldWidth(n.Text())
+	if n.quote == 0 {
+		text = strings.ReplaceAll(text, "[.]", ".") // as advisories write addresses
+	}
 	var alternatives []*Node
-	if text != n.Text() && !hasHan(text) && matchesAlertTexts(n) {
+	if text != n.Text() && !hasHan(text) && isLoose(n) {
 		alternatives = append(alternatives, e.widen(newTerm(KindPhrase, "", text), polarity{}))
 	}
 	if n.quote != 0 {
@@ -115,7 +117,7 @@ func (e *expander) widen(n *Node, around polarity) *Node {
 	case n.Kind == KindEqual, n.Kind == KindPhrase && isNetwork:
 		more = e.matchNetwork(field, text, n.Kind == KindEqual)
 	case n.Kind == KindPhrase || n.Kind == KindPrefix:
-		if inText := wordInTextFilter(field, text, n.Kind == KindPrefix); inText != nil {
+		if inText := wordInTextFilter(n); inText != nil {
 			first = n.asRedundant()
 			more = append(more, inText)
 		}
@@ -126,27 +128,39 @@ func (e *expander) widen(n *Node, around polarity) *Node {
 	if len(more) == 0 {
 		return n
 	}
-	if around.isNegated {
+	if around.isNegated && !excludesNetwork(n, around) {
 		e.recordNarrowNegation(text)
 		return n
 	}
 	return join(KindOr, append([]*Node{first}, more...)...)
 }
 
+// excludesNetwork reports whether a term is "not field:network" on a field of addresses, which holds no such word.
+func excludesNetwork(n *Node, around polarity) bool {
+	_, isNetwork := networkOf(n.Text())
+	return isNetwork && !around.hasSign && typeOf(n.Field) == event.TypeIP
+}
+
 // wordInTextFilter returns a filter for a word inside free text, or nil if the field holds no text. The engine splits
 // words only at spaces and punctuation, so it sees one word in 用户admin登录失败, and does not find "admin" there. The
 // returned filter uses a regular expression instead. A substring filter precedes it, because that is many times faster.
-func wordInTextFilter(name, text string, prefix bool) *Node {
+func wordInTextFilter(n *Node) *Node {
+	name, text, prefix := n.Field, n.Text(), n.Kind == KindPrefix
 	if !holdsText(name) || !strings.ContainsFunc(text, isWordRune) || !utf8.ValidString(text) {
 		return nil
 	}
 	// Only a search in all fields ignores case.
 	anyCase := name == "" && strings.ContainsFunc(text, hasCase)
-	pattern := regexp.QuoteMeta(text)
-	prefilter := newTerm(KindSubstring, name, text)
+	pieces := []string{text}
+	if hasOptionalSpace(n) {
+		pieces = splitScripts(text)
+	}
+	pattern := joinLiterals(pieces, " ?")
+	longest := slices.MaxFunc(pieces, func(a, b string) int { return len(a) - len(b) })
+	prefilter := newTerm(KindSubstring, name, longest)
 	if anyCase {
 		pattern = "(?i:" + pattern + ")"
-		prefilter = caseInsensitivePrefilter(name, text)
+		prefilter = caseInsensitivePrefilter(name, longest)
 	}
 	switch {
 	// Text without Chinese characters must match at word boundaries.
@@ -158,10 +172,29 @@ func wordInTextFilter(name, text string, prefix bool) *Node {
 			pattern += wordEnd
 		}
 	// Chinese text has no word boundaries, so the substring filter is enough unless case is ignored.
-	case !anyCase:
+	case !anyCase && len(pieces) == 1:
 		return prefilter
 	}
 	return newPrefilteredRegexp(prefilter, name, pattern)
+}
+
+// hasOptionalSpace reports whether a term such as SQL注入 also finds "SQL 注入", as titles write it.
+func hasOptionalSpace(n *Node) bool {
+	return n.Kind == KindPhrase && isLoose(n) && len(splitScripts(n.Text())) > 1
+}
+
+// splitScripts cuts a text wherever a Chinese character touches a Latin letter or a digit.
+func splitScripts(text string) (pieces []string) {
+	isLatin := func(r rune) bool { return r < utf8.RuneSelf && isWordRune(r) }
+	start, previous := 0, ' '
+	for i, r := range text {
+		if isLatin(previous) && unicode.Is(unicode.Han, r) || unicode.Is(unicode.Han, previous) && isLatin(r) {
+			pieces = append(pieces, text[start:i])
+			start = i
+		}
+		previous = r
+	}
+	return append(pieces, text[start:])
 }
 
 func newPrefilteredRegexp(prefilter *Node, field, pattern string) *Node {

@@ -1,7 +1,8 @@
 // Highlights a query, and adds conditions to it. Only the node parses it.
 
 // A token is a quoted string (the closing quote may be missing), a word with an optional colon, or any one character.
-const token = /"(?:\\.|[^"\\])*"?|(?<![\p{L}\p{N}_])'(?:\\.|[^'\\])*'?|`[^`]*`?|“[^“”]*”?|[\p{L}\p{N}_.@]+[:：]?|&&|[|｜]{2}|[^]/gu
+const token =
+  /"(?:\\.|[^"\\])*"?|(?<![\p{L}\p{N}_])'(?:\\.|[^'\\])*'?|`[^`]*`?|“[^“”]*”?|[\p{L}\p{N}_.@]+[:：]?|&&|[|｜]{2}|[^]/gu
 
 function kindOf(text: string) {
   if (/^[\p{L}_@].*[:：]$/u.test(text)) return 'field'

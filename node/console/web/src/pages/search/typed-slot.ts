@@ -32,7 +32,7 @@ export function useTypedSlot(input: () => HTMLInputElement) {
   }
   /** Waits until `slot` belongs to the present text. */
   async function settle() {
-    for (let awaited; awaited !== pending; ) {
+    for (let awaited; awaited !== pending;) {
       awaited = pending
       await awaited
     }

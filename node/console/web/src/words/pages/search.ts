@@ -13,7 +13,15 @@ export default {
     },
     reading: ['查询被理解为', 'How the query was read'],
     warning: {
-      fewer_fields: ['旧版本站点 {term} 只在部分字段中查找了关键词。', 'Sites of earlier releases ({term}) looked for the words in fewer fields.'],
+      read_as_text: ['“{term}”是按普通文字查找的。', '“{term}” was searched as plain text.'],
+      other_field: [
+        '告警的中文名称通常不在字段 {term} 中。',
+        'The Chinese title of an alert is usually not in {term}.',
+      ],
+      fewer_fields: [
+        '旧版本站点 {term} 只在部分字段中查找了关键词。',
+        'Sites of earlier releases ({term}) looked for the words in fewer fields.',
+      ],
       unknown_field: ['所查范围内没有字段 {term}。', 'No searched record has the field {term}.'],
       narrow_negation: ['排除 {term} 时只按完整的词匹配。', 'When negated, {term} matches whole words only.'],
       suggestion: ['可改为：{text}', 'Try: {text}'],
