@@ -129,8 +129,16 @@ func TestRewritingChangesNothingElse(t *testing.T) {
 		}
 		parsed++
 		got, err := ParseFilter(text, now())
-		if err != nil || got.timeFilter == nil && got.filter.String() != want.String() {
+		if err != nil || got.filter.String() != want.String() {
 			t.Fatalf("%s: %v, want %s (%v)", text, got, want, err)
+		}
+		s, err := Read(Logs, text)
+		if err != nil {
+			t.Fatalf("Read(%s) = %v, want no error", text, err)
+		}
+		printed, err := logstorage.ParseFilterAtTimestamp(s.Filter.String(), now().UnixNano())
+		if err != nil || printed.String() != want.String() {
+			t.Fatalf("%s: got the tree %s and %v, want %s", text, s.Filter, err, want)
 		}
 	}
 	if parsed < 3000 {
