@@ -23,6 +23,14 @@ const (
 type process struct {
 	executable     string // empty if only its ID is known
 	pid, parentPID uint32
+	// login and userID are those of the record. seen is the time of its exit, or of the last event that has named it.
+	login, userID uint32
+	seen          int64
+
+	hasExit, isOnDesktop bool
+	hasAssignedAccount   bool // see assignsAccount
+	hasPipeInLine        bool
+
 	// serial tells the processes apart that have had one ID.
 	serial, parentSerial uint64
 	guid                 uint64 // a hash of Sysmon's ID, or 0
@@ -75,7 +83,7 @@ func (s *shard) findOrInfer(r *record, id *identity) *process {
 	}
 	k := key{r.host, uint64(id.pid)}
 	p, ok := s.processes.Get(k)
-	if !ok || !p.matches(id, r.time, r.isWindows) {
+	if !ok || !p.matches(id, r.time, r.isWindows) || p.hasEnded(r, id) {
 		inferred := newProcess(r, id)
 		inferred.chains.add(inferred.serial)
 		// A late event must not displace the process that has the ID now.
@@ -91,6 +99,9 @@ func (s *shard) findOrInfer(r *record, id *identity) *process {
 	// Event 4688 lacks the parent's command line, which shows what Java runs.
 	if p.kind == program.Application && id.commandLine != "" {
 		p.kind = program.Describe(id.executable).KindWith(id.commandLine)
+	}
+	if !p.hasExit {
+		p.seen = max(p.seen, r.time)
 	}
 	p.guid = cmp.Or(p.guid, id.guid)
 	p.privilege = cmp.Or(p.privilege, id.privilege)
@@ -112,6 +123,9 @@ func newProcess(r *record, id *identity) *process {
 		serial:     cmp.Or(id.guid, hash(r.host+uint64(r.time), strconv.Itoa(int(id.pid)))),
 		guid:       id.guid,
 		started:    r.time,
+		seen:       r.time,
+		login:      r.login,
+		userID:     r.numericUserID,
 		kind:       program.Describe(id.executable).KindWith(id.commandLine),
 		privilege:  id.privilege,
 	}
@@ -138,8 +152,13 @@ func (s *shard) findActor(r *record, sess *session) *process {
 // startProcess adds the process that an event starts, and sets the fields that only a start has.
 func (s *shard) startProcess(r *record, sess *session, e *event.Event) *process {
 	parent := s.findOrInfer(r, &r.parent)
+	if !r.isWindows {
+		s.identifyFork(r, parent, sess)
+	}
 	p := newProcess(r, &r.self)
 	p.hasStart = true
+	p.isOnDesktop = r.isOnDesktop
+	p.hasPipeInLine = strings.Contains(r.self.commandLine, "|")
 	launcher := parent
 	k := key{r.host, uint64(p.pid)}
 	previous, ok := s.processes.Get(k)
@@ -170,6 +189,10 @@ func (s *shard) startProcess(r *record, sess *session, e *event.Event) *process 
 	if p.pid != 0 && (!ok || isSame || previous.started <= r.time) {
 		s.processes.Add(k, p)
 	}
+	if !r.isWindows {
+		noteLinuxStart(r, p, parent, sess)
+		s.joinPipeline(r, p, parent, e)
+	}
 	return p
 }
 
@@ -177,6 +200,9 @@ func (s *shard) startProcess(r *record, sess *session, e *event.Event) *process 
 func (p *process) isSameAs(r *record) bool {
 	if p.guid != 0 && p.guid == r.self.guid {
 		return true
+	}
+	if p.hasExit && r.time > p.seen || r.hostState.hasBootedBetween(p.started, r.time) {
+		return false
 	}
 	isNear := time.Duration(r.time-p.started).Abs() <= maxStartSkew
 	if r.isWindows {
@@ -205,11 +231,15 @@ func (s *shard) inherit(r *record, p, parent *process, sess *session) {
 	} else {
 		p.chains.add(p.serial)
 	}
-	// A server's workers are forks, which no log records. Their account shows what they are.
-	if !r.isWindows && (p.origin == "" || p.origin == program.Application) && r.parent.pid > 1 {
-		p.origin = cmp.Or(r.originOfAccount(sess), p.origin)
+	if !r.isWindows && parent != nil && parent.pid > 1 {
+		p.hasAssignedAccount = parent.assignsAccount()
+		p.origin = r.inferOrigin(p, parent, sess)
+		// Any worker of a service may answer the next request, so they share one chain.
+		if p.origin == program.Service && parent.executable == "" && p.privilege == unprivileged {
+			p.chains = chains{hash(r.host, "account "+cmp.Or(r.userID, r.account))}
+		}
 	}
-	if p.origin == program.WebServer || p.origin == program.Database {
+	if isServer(p.origin) {
 		p.chains.add(hash(r.host, string(p.origin)))
 	}
 	if sess != nil {
@@ -228,21 +258,8 @@ func (p *process) startsUnrelatedTrees() bool {
 		return true
 	}
 	const windowsKernelPID = 4
-	name := program.Describe(p.executable).Name
+	name := p.name()
 	return p.pid <= windowsKernelPID || name == "sshd" || name == "login"
-}
-
-// originOfAccount returns the origin that follows from the session or the account of a Linux process.
-func (r *record) originOfAccount(sess *session) program.Kind {
-	switch {
-	case sess != nil && sess.kind == batchLogon:
-		return program.Scheduler
-	case sess != nil && sess.kind != "", r.hasTerminal && sess != nil:
-		return program.Person
-	case r.hasNoSession:
-		return cmp.Or(program.OriginOfAccount(r.account), program.OriginOfAccount(r.userID))
-	}
-	return ""
 }
 
 // writtenFile is a program or a script that a process has written.

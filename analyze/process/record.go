@@ -3,11 +3,14 @@ package process
 import (
 	"bytes"
 	"cmp"
+	"math"
 	"net/netip"
+	"strconv"
 	"strings"
 
 	"fengsui/analyze/cmdline"
 	"fengsui/analyze/hostmap"
+	"fengsui/analyze/program"
 	"fengsui/capture/event"
 )
 
@@ -18,6 +21,8 @@ const (
 	untracked recordKind = iota
 	otherAction
 	processStart
+	processExit
+	boot
 	logon
 	fileWrite
 	scriptBlock
@@ -38,11 +43,17 @@ var logonKindsByType = map[string]string{
 	"8": networkLogon, "4": batchLogon, "5": "service", "9": "new_credentials",
 }
 
+const (
+	noLogin       = math.MaxUint32 // the audit session of a process for which nobody has logged in
+	unknownUserID = math.MaxUint32
+)
+
 // record holds the values of an event that the tables need.
 type record struct {
 	kind      recordKind
 	isWindows bool
 	host      uint64 // a hash of its name
+	hostState *hostState
 	time      int64
 	eventID   uint64
 	channel   channel
@@ -53,6 +64,12 @@ type record struct {
 	userID       string
 	isSetuidRoot bool
 	hasTerminal  bool
+	isOnDesktop  bool
+
+	login            uint32 // the number of the audit session, noLogin, or 0 if it is unknown
+	numericUserID    uint32
+	isOtherThanLogin bool // the account is not the one that has logged in
+	isInWebRoot      bool // of the working directory
 
 	sessionID, linkedSessionID string
 	desktopID                  string
@@ -122,6 +139,8 @@ func classify(e *event.Event) (kind recordKind, isWindows bool) {
 	switch e.Text(event.EventCode) {
 	case "LOGIN", "USER_LOGIN", "USER_START":
 		return logon, false
+	case "SYSTEM_BOOT", "1127":
+		return boot, false
 	case "SYSCALL":
 		// A start is observed once its records are joined.
 		if !isExecCall(e) {
@@ -147,6 +166,7 @@ type channel uint8
 const (
 	otherChannel channel = iota
 	securityChannel
+	systemChannel
 	sysmonChannel
 	linuxSysmonChannel
 	powerShellChannel
@@ -161,6 +181,7 @@ var channelsByName = []struct {
 }{
 	{[]byte("Microsoft-Windows-Sysmon/Operational"), sysmonChannel},
 	{[]byte("Security"), securityChannel},
+	{[]byte("System"), systemChannel},
 	{[]byte("Microsoft-Windows-PowerShell/Operational"), powerShellChannel},
 	{[]byte("PowerShellCore/Operational"), powerShellChannel},
 	{[]byte("Windows PowerShell"), powerShellChannel},
@@ -190,6 +211,11 @@ func classifyWindowsEvent(e *event.Event, log channel) (kind recordKind, isWindo
 	switch id := numberOf(e, event.WinlogEventID); {
 	case isSysmon && id == 1, id == 4688 && log == securityChannel:
 		return processStart, isWindows
+	case isSysmon && id == 5, id == 4689 && log == securityChannel:
+		return processExit, isWindows
+	case id == 4608 && log == securityChannel,
+		id == 12 && log == systemChannel && hasText(e, event.WinlogProviderName, "Microsoft-Windows-Kernel-General"):
+		return boot, true
 	case isSysmon && id == 11 && (!isWindows || isRunnable(e.Text(event.FilePath))):
 		return fileWrite, isWindows
 	case id == 4624 && log == securityChannel:
@@ -200,6 +226,15 @@ func classifyWindowsEvent(e *event.Event, log channel) (kind recordKind, isWindo
 		return scriptBlock, true
 	}
 	return otherAction, isWindows
+}
+
+// showsBoot reports whether the host has just booted. Sysmon's log shows that only by the start of wininit.
+func (r *record) showsBoot() bool {
+	if r.kind != processStart || !r.isWindows {
+		return r.kind == boot
+	}
+	parent := program.Describe(r.parent.executable)
+	return parent.Name == "smss" && parent.Folder == program.System && program.Describe(r.self.executable).Name == "wininit"
 }
 
 func hashHost(e *event.Event) uint64 {
@@ -333,7 +368,7 @@ func (r *record) readWindowsValues(e *event.Event, v *values) {
 		r.scriptID = v.scriptID
 		r.part = parseNumber(v.part)
 		r.partCount = parseNumber(v.partCount)
-	case r.self.guid == 0:
+	case r.self.guid == 0 && r.kind != processExit:
 		// In other logs, the process is often the service that has acted for somebody.
 		r.self = identity{}
 	}
@@ -363,8 +398,16 @@ func (r *record) readLinuxValues(e *event.Event, v *values) {
 		// Without a login ID, a process has no session of its own, whatever its number says.
 		r.hasNoSession = e.TextOf("auid") == "4294967295"
 	}
+	r.login = uint32(parseNumber(r.sessionID))
 	if r.hasNoSession {
 		r.sessionID = ""
+		r.login = noLogin
+	}
+	r.numericUserID = parseUserID(r.userID)
+	if r.kind == processStart && r.self.privilege == unprivileged && !r.hasTerminal {
+		loginUser := e.TextOf("auid")
+		r.isOtherThanLogin = loginUser != "" && loginUser != r.userID && loginUser != r.account
+		r.isInWebRoot = program.FolderOf(e.Text(event.ProcessWorkingDirectory)+"/") == program.WebRoot
 	}
 	if r.kind != logon {
 		return
@@ -383,6 +426,14 @@ func (r *record) readLinuxValues(e *event.Event, v *values) {
 		r.account = "" // sudo and su act within a session
 	}
 	r.self = identity{}
+}
+
+func parseUserID(text string) uint32 {
+	id, err := strconv.ParseUint(text, 10, 32)
+	if err != nil {
+		return unknownUserID
+	}
+	return uint32(id)
 }
 
 func readPrivilege(account string) privilege {

@@ -73,12 +73,9 @@ func roleOfProgram(id *identity) Role {
 
 // noteRole adds to what is known of a host's role, and returns the result.
 func (s *shard) noteRole(host uint64, shown Role) Role {
-	known, _ := s.roles.Get(host)
-	role := known.Graver(shown)
-	if role != known {
-		s.roles.Add(host, role)
-	}
-	return role
+	state := s.findHost(host)
+	state.role = state.role.Graver(shown)
+	return state.role
 }
 
 // ObserveRole learns only the host's role from an event. Unlike [Tracker.Observe], it does not depend on the order.

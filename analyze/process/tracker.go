@@ -4,7 +4,8 @@
 // A chain is the events that share a process tree or a logon session, or that are linked by a file that one wrote and
 // the other ran. An event has the IDs of all its chains.
 //
-// Process IDs are reused, events come late, and the tables are empty after a start. What is not known stays unknown.
+// Process IDs are reused, events come late, and the tables are empty after a start. An entry ends with its
+// process's exit, with a boot, or when an event contradicts it.
 package process
 
 import (
@@ -33,7 +34,7 @@ const (
 	processesPerSession = 3
 	processesPerFile    = 12
 	maxScriptsPerShard  = 16
-	maxRolesPerShard    = 512
+	maxHostsPerShard    = 512
 
 	// Logs rarely say that a process has ended, so forgetting an entry is a loss only if it is younger than this.
 	minRetention = time.Hour
@@ -76,7 +77,8 @@ type shard struct {
 	sessions  *simplelru.LRU[key, *session]
 	files     *simplelru.LRU[key, writtenFile]
 	scripts   *simplelru.LRU[key, scriptPart]
-	roles     *simplelru.LRU[uint64, Role]
+	pipeEnds  *simplelru.LRU[key, []pipeEnd] // by the serial of their parent
+	hosts     *simplelru.LRU[uint64, *hostState]
 	eventTime int64 // of the event that is being observed
 	lost      uint64
 }
@@ -102,7 +104,8 @@ func (t *Tracker) lockShard(host uint64) *shard {
 		s.sessions = newTable(size/processesPerSession, func(_ key, sess *session) { s.countEviction(sess.seen) })
 		s.files = newTable[key, writtenFile](size/processesPerFile, nil)
 		s.scripts = newTable[key, scriptPart](maxScriptsPerShard, nil)
-		s.roles = newTable[uint64, Role](maxRolesPerShard, nil)
+		s.pipeEnds = newTable[key, []pipeEnd](maxPipesPerShard, nil)
+		s.hosts = newTable[uint64, *hostState](maxHostsPerShard, nil)
 	}
 	return s
 }
@@ -160,11 +163,18 @@ func (t *Tracker) Observe(e *event.Event) {
 	s := t.lockShard(r.host)
 	defer s.mu.Unlock()
 	s.eventTime = r.time
-	sess := s.findSession(&r)
+	r.hostState = s.findHost(r.host)
+	if r.showsBoot() {
+		r.hostState.addBoot(r.time)
+	}
+	sess := r.adoptSession(s.findSession(&r))
 	var p *process
-	if r.kind == processStart {
+	switch r.kind {
+	case processStart:
 		p = s.startProcess(&r, sess, e)
-	} else {
+	case processExit:
+		p = s.endProcess(&r)
+	default:
 		p = s.findActor(&r, sess)
 	}
 	var ids chains
@@ -221,6 +231,11 @@ type session struct {
 	kind    string
 	source  netip.Addr
 	seen    int64 // the time of its latest event
+
+	server program.Kind // of the last server that was started in it
+	sudo   *process     // has not yet started its command
+	// isForged is set if an unprivileged process has opened it, which Linux allows to one that has no session.
+	isForged bool
 }
 
 // maxSessionPause is the silence after which a session's ID is taken to mean a new session, as it does after a reboot.
@@ -233,12 +248,14 @@ func (s *shard) findSession(r *record) *session {
 	}
 	k := key{r.host, hash(0, r.sessionID)}
 	sess, ok := s.sessions.Get(k)
+	ok = ok && !s.findHost(r.host).hasBootedBetween(sess.seen, r.time)
 	if !ok || r.opensSession && r.time > sess.seen+int64(time.Minute) || r.time-sess.seen > int64(maxSessionPause) {
 		sess = &session{chain: hash(r.host+uint64(r.time), r.sessionID)}
 		s.sessions.Add(k, sess)
 	}
 	sess.seen = max(sess.seen, r.time)
 	if r.kind == logon {
+		sess.isForged = sess.isForged || r.opensSession && readPrivilege(r.userID) == unprivileged
 		sess.account = cmp.Or(shorten(r.account, maxNameBytes), sess.account)
 		sess.kind = cmp.Or(r.logonKind, sess.kind)
 		sess.source = cmp.Or(r.source, sess.source)
@@ -247,6 +264,17 @@ func (s *shard) findSession(r *record) *session {
 	if r.linkedSessionID != "" {
 		s.sessions.Add(key{r.host, hash(0, r.linkedSessionID)}, sess)
 	}
+	return sess
+}
+
+// adoptSession completes a record from its session, which may be nil. It returns nil if the session is forged.
+func (r *record) adoptSession(sess *session) *session {
+	if sess != nil && sess.isForged {
+		r.hasNoSession = true
+		r.login = noLogin
+		return nil
+	}
+	r.isOnDesktop = r.desktopID != "" || sess != nil && (sess.kind == consoleLogon || sess.kind == remoteDesktopLogon)
 	return sess
 }
 

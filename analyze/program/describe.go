@@ -45,7 +45,7 @@ func Describe(path string) *Description {
 
 // KindWith returns the program's kind when it runs with a command line.
 func (d *Description) KindWith(commandLine string) Kind {
-	if commandLine != "" && (d.Kind == Application || d.Kind == Interpreter || d.Name == "svchost") {
+	if commandLine != "" && (d.Kind == Application || d.Kind == Interpreter || d.Name == "svchost" || d.Name == "busybox") {
 		return KindOf(d.Path, commandLine)
 	}
 	return d.Kind

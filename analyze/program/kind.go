@@ -35,6 +35,10 @@ const (
 	Person          Kind = "person" // a desktop, a terminal or a login
 )
 
+// Service is the origin of the commands that a background program of unknown purpose runs on Linux. That may be a
+// server's worker or a monitoring agent, so it does not count as exposed.
+const Service Kind = "service"
+
 // Supervisor is the kind of the programs that start unrelated services, such as systemd.
 const Supervisor Kind = "supervisor"
 
@@ -56,10 +60,10 @@ var kindsByName = indexNames(map[Kind]string{
 	Installer: "msiexec tiworker trustedinstaller poqexec setuphost iissetup drvinst dpkg apt apt-get aptitude rpm " +
 		"yum dnf zypper unattended-upgr packagekitd",
 	Management: "ccmexec monitoringhost salt-minion puppet chef-client zabbix_agentd zabbix_agent cloud-init",
-	Person: "explorer windowsterminal sshd sshd-session login tmux screen xterm konsole gnome-terminal-server " +
+	Person: "explorer windowsterminal sshd sshd-session dropbear login tmux screen xterm konsole gnome-terminal-server " +
 		"mate-terminal deepin-terminal",
 	Supervisor: "system smss csrss wininit winlogon services svchost systemd init supervisord containerd-shim " +
-		"containerd-shim-runc-v dockerd",
+		"containerd-shim-runc-v dockerd containerd runc crun conmon",
 })
 
 func indexNames(lists map[Kind]string) map[string]Kind {
@@ -100,6 +104,13 @@ func KindOf(path, commandLine string) Kind {
 	switch {
 	case name == "java" || name == "javaw":
 		return classifyRuntime(Application, commandLine)
+	case name == "busybox":
+		applet, _, _ := strings.Cut(strings.TrimPrefix(commandLine, "-"), " ")
+		if kindsByName[Name(applet)] == Shell {
+			return Shell
+		}
+	case kind == Interpreter && strings.HasPrefix(name, "php") && strings.Contains(commandLine, " -S "):
+		return WebServer
 	case kind == Interpreter:
 		return classifyRuntime(Interpreter, commandLine)
 	case name == "svchost" && strings.HasSuffix(strings.ToLower(commandLine), " -s schedule"):
@@ -109,6 +120,11 @@ func KindOf(path, commandLine string) Kind {
 	}
 	if (kind == Installer || kind == Management) && !FolderOf(path).IsProtected() {
 		return ""
+	}
+	if kind == Supervisor {
+		if folder := FolderOf(path); folder != "" && !folder.IsProtected() {
+			return ""
+		}
 	}
 	return kind
 }
@@ -122,6 +138,8 @@ func classifyRuntime(usual Kind, commandLine string) Kind {
 	commandLine = strings.ToLower(commandLine)
 	mentions := func(word string) bool { return strings.Contains(commandLine, word) }
 	switch {
+	case usual == Interpreter && mentions(" install "): // as in "pip install gunicorn"
+		return usual
 	case slices.ContainsFunc(webFrameworks, mentions):
 		return WebServer
 	case slices.ContainsFunc(developerTools, mentions):
@@ -146,6 +164,9 @@ func OriginOfChild(parent, parentOrigin Kind) Kind {
 	case "", Shell, ScriptHost, Interpreter:
 		return parentOrigin
 	case Supervisor:
+		if parentOrigin == WebServer || parentOrigin == Database {
+			return parentOrigin
+		}
 		return ""
 	}
 	if parentOrigin.IsExposed() && (!parent.IsExposed() || parent == Application) {

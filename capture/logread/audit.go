@@ -2,6 +2,7 @@ package logread
 
 import (
 	"bytes"
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -218,18 +219,29 @@ func isNumber(text string) bool {
 // fillAuditEvent turns e into the event of a new process or of a changed file, as Sigma's rules for Linux expect them.
 // If the records describe neither, it leaves e alone and returns false.
 func (p *pending) fillAuditEvent(e *event.Event) bool {
-	// Arguments come only from an EXECVE record. Without one, no process was started.
 	args, truncated := p.audit.arguments()
+	commandLine := strings.Join(args, " ")
+	startsProcess := p.audit.execve != nil
+	// An export may have left out the EXECVE record. The title then holds the beginning of the arguments.
+	if !startsProcess && strings.HasPrefix(p.audit.Name(), "execve") && p.audit.Field("success") == "yes" {
+		commandLine = cmp.Or(p.fields.Text(event.ProcessCommandLine), e.Text(event.ProcessCommandLine))
+		startsProcess = commandLine != ""
+	}
+	// Exploits start programs without any argument, and rules must still see those.
+	if strings.TrimSpace(commandLine) == "" {
+		args = nil
+		commandLine = p.fields.Text(event.ProcessExecutable)
+	}
 	change, changesFile := p.audit.FileChange()
-	if args == nil && !changesFile {
+	if !startsProcess && !changesFile {
 		return false
 	}
 	// Copy the collected fields into e. The zeros mean that the copy starts at the first field and excludes none.
 	overlay(e, &p.fields, 0, 0)
 	replaceText(e, event.ProcessWorkingDirectory, p.audit.Directory())
 	setAuditUser(e, &p.audit.Call)
-	if args != nil {
-		markProcessStart(e, strings.Join(args, " ")) // replaces the PROCTITLE text, which is cut after 128 bytes
+	if startsProcess {
+		markProcessStart(e, commandLine) // replaces the PROCTITLE text, which is cut after 128 bytes
 		e.Strs(event.ProcessArgs, args)
 	} else {
 		replaceText(e, event.EventCategory, "file")
