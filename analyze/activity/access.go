@@ -81,6 +81,11 @@ func (d *deriver) readProcessHandle() {
 	}
 }
 
+// addFileWrite records that the actor has written a file on Windows.
+func (d *deriver) addFileWrite(path string) {
+	d.add(Activity{Category: FileWrite, Path: cmdline.NormalizeWindowsPath(path)})
+}
+
 func (d *deriver) readObjectAccess() {
 	if !strings.EqualFold(d.eventData("ObjectType"), "File") {
 		d.readProcessHandle()
@@ -88,13 +93,13 @@ func (d *deriver) readObjectAccess() {
 	}
 	if d.accessMask("AccessMask")&fileWrite != 0 {
 		d.setActor(d.eventData("ProcessName"))
-		d.add(Activity{Category: FileWrite, Path: strings.ToLower(d.eventData("ObjectName"))})
+		d.addFileWrite(d.eventData("ObjectName"))
 	}
 }
 
 func (d *deriver) readSysmonFile() {
 	d.setActor(d.eventData("Image"))
-	d.add(Activity{Category: FileWrite, Path: strings.ToLower(d.eventData("TargetFilename"))})
+	d.addFileWrite(d.eventData("TargetFilename"))
 }
 
 func (d *deriver) readShareAccess() {
@@ -111,7 +116,7 @@ func (d *deriver) readShareAccess() {
 	folder = strings.TrimSuffix(cmp.Or(folder, defaultShareFolder(share)), `\`)
 	// The writer is on another host. Rules match such a write by the placeholder program name "share".
 	d.actor.program = "share"
-	d.add(Activity{Category: FileWrite, Path: folder + `\` + path})
+	d.addFileWrite(folder + `\` + path)
 }
 
 // defaultShareFolder returns the folder of a share for an event that does not give it.

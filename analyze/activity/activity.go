@@ -28,6 +28,7 @@ const (
 	ShareAccess
 	// Any is the category of rules that read activities of all kinds. No activity has it.
 	Any
+	RegistryDeletion
 )
 
 // Activity is one thing that an event reports. Texts are in lower case, except for a Linux command.
@@ -39,6 +40,8 @@ type Activity struct {
 	// Disguises holds the obfuscation techniques that were found in the command.
 	Disguises cmdline.Disguises
 	Execution Execution
+	// IsConditional is set for loaded code that stands in a branch, and not in a function that nothing calls.
+	IsConditional bool
 	// Script is the parsed command line or script. Call is set if the activity stands for one of its calls.
 	Script *cmdline.Script
 	Call   *cmdline.Call
@@ -55,6 +58,7 @@ type Activity struct {
 
 	Service, Task string
 	Key, Value    string // of a registry write; Key ends with the value's name, and Value is its data
+	DeletedKey    string // the registry key or value that was deleted, in the form of Key
 	Share, Path   string
 	PreviousPath  string   // of a file that was renamed
 	Access        []string // the access rights, such as "read" and "write"
@@ -73,7 +77,7 @@ const (
 // categoryNames holds the names by which rules know the categories, in the order of their bits.
 var categoryNames = []string{
 	"command", "process_creation", "service_creation", "task_creation", "registry_write", "process_open", "file_write",
-	"share_access", "activity",
+	"share_access", "activity", "registry_deletion",
 }
 
 // String returns the name of a single category, and "" for none.

@@ -126,7 +126,23 @@ var deriveTests = []struct {
 		ServiceCreation, "Command Disguises",
 		[]string{`service_creation¦c:\windows\a %temp%`},
 	},
-	{"sysmon", 12, `EventType=DeleteKey¦TargetObject=HKLM\a`, Any, "", nil},
+	{"sysmon", 12, `EventType=DeleteKey¦TargetObject=HKLM\a`, Any, "DeletedKey", []string{`registry_deletion¦hklm\a`}},
+	{"sysmon", 13, `EventType=SetValue¦TargetObject=HKLM\a\`, Any, "Key", []string{`registry_write¦hklm\a\(default)`}},
+	{
+		"security", 4657, `ObjectName=\REGISTRY\MACHINE\a¦ObjectValueName=b¦OperationType=%%1906`,
+		Any, "DeletedKey",
+		[]string{`registry_deletion¦hklm\a\b`},
+	},
+	{
+		"powershell", 4104, `ScriptBlockText=reg delete HKLM\a /v b /f; rp HKLM:\c d; rm -Recurse HKCU:/e; rm user\f`,
+		RegistryDeletion, "Program DeletedKey",
+		[]string{`registry_deletion¦reg¦hklm\a\b`, `registry_deletion¦powershell¦hklm\c\d`, `registry_deletion¦powershell¦hkcu\e`},
+	},
+	{
+		"powershell", 4104, `ScriptBlockText=ni HKCU:\a -Value b; [Microsoft.Win32.Registry]::SetValue('HKEY_CURRENT_USER\c', 'd', 1)`,
+		RegistryWrite | FileWrite, "Key Value",
+		[]string{`registry_write¦hkcu\a\(default)¦b`, `registry_write¦hkcu\c\d¦1`},
+	},
 	{
 		"security", 4657, `ObjectName=\REGISTRY\USER\S-1-5-18\CurrentVersion\Run¦ObjectValueName=a¦NewValue="B.exe"`,
 		Any, "Key CommandSource Command",
@@ -178,14 +194,47 @@ func TestWindowsActivities(t *testing.T) {
 	}
 }
 
-func TestLongScriptHasBoundedActivities(t *testing.T) {
+func TestEveryWayToWriteAFileGivesOnePath(t *testing.T) {
+	want := []string{`file_write¦c:\programdata\a b\u.xlam`}
+	for _, script := range []string{
+		`Copy-Item D:\u.xlam 'C:\ProgramData\a b\u.xlam' -ErrorAction Stop`,
+		`cp -Dest "$env:ProgramData/a b" -Force D:\u.xlam`,
+		`cmd /c 'copy /y D:\u.xlam "%ProgramData%\a b\" >nul'`,
+		`robocopy D:\ "C:\ProgramData\a b" u.xlam /xf v.xlam`,
+		`certutil -decode a.txt "C:\ProgramData\x\..\a b\.\u.xlam"`,
+		`$a | Out-File -Encoding ascii "C:\\ProgramData\\a b\\u.xlam"`,
+		`[IO.File]::WriteAllBytes('\\?\C:\ProgramData\a b\u.xlam', $a)`,
+		`$client.DownloadFile($url, "${env:ProgramData}\a b\u.xlam")`,
+		`Rename-Item 'C:\ProgramData\a b\u.txt' u.xlam`,
+		`New-Item 'C:\ProgramData\a b' -Name u.xlam; New-Item C:\c -ItemType Directory`,
+	} {
+		list := LookupWindowsSource("powershell", 4104).Append(nil, newEvent("ScriptBlockText="+script), FileWrite)
+		if got := describe(list, "Path"); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", script, got, want)
+		}
+	}
+}
+
+func TestHarmlessEffectsDoNotHideALaterOne(t *testing.T) {
+	const writes = 3000
 	var script strings.Builder
-	for i := range 4000 {
+	for i := range writes {
 		fmt.Fprintf(&script, `reg add hklm\a%d;`, i)
 	}
 	e := newEvent("ScriptBlockText=" + script.String())
-	if got := len(LookupWindowsSource("powershell", 4104).Append(nil, e, RegistryWrite)); got != maxActivities {
-		t.Errorf("got %d activities, want %d", got, maxActivities)
+	if got := len(LookupWindowsSource("powershell", 4104).Append(nil, e, RegistryWrite)); got != writes {
+		t.Errorf("got %d activities, want %d", got, writes)
+	}
+}
+
+func TestLongScriptHasBoundedActivities(t *testing.T) {
+	var script strings.Builder
+	for i := range 4000 {
+		fmt.Fprintf(&script, ` %d.txt`, i)
+	}
+	e := newEvent("ScriptBlockText=robocopy a b" + script.String())
+	if got := len(LookupWindowsSource("powershell", 4104).Append(nil, e, FileWrite)); got != maxActivities+1 {
+		t.Errorf("got %d activities, want %d and one for the call", got, maxActivities)
 	}
 }
 
@@ -197,7 +246,7 @@ func FuzzActivities(f *testing.F) {
 		e := newEvent(data)
 		for _, sources := range windowsSources {
 			for _, source := range sources {
-				if got := len(source.Append(nil, e, RegistryWrite|ServiceCreation|TaskCreation|FileWrite)); got > maxActivities {
+				if got := len(source.Append(nil, e, RegistryWrite|ServiceCreation|TaskCreation|FileWrite)); got > maxActivities+len(data) {
 					t.Errorf("%d activities", got)
 				}
 			}

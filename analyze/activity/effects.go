@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/cmdline"
+	"fengsui/analyze/program"
 )
 
 // effect describes a program or a cmdlet whose calls create a service, a scheduled task or a registry value. read adds
@@ -16,24 +17,51 @@ type effect struct {
 }
 
 var effects = map[string]effect{
-	"reg":              {ofRegistry, (*deriver).readRegCall},
-	"sc":               {ofService, (*deriver).readSCCall},
-	"schtasks":         {ofTask, (*deriver).readSchtasksCall},
-	"new-service":      {ofService, (*deriver).readNewServiceCall},
-	"set-itemproperty": {ofRegistry, (*deriver).readItemPropertyCall},
-	"new-itemproperty": {ofRegistry, (*deriver).readItemPropertyCall},
+	"reg":                 {ofRegistry, (*deriver).readRegCall},
+	"sc":                  {ofService, (*deriver).readSCCall},
+	"schtasks":            {ofTask, (*deriver).readSchtasksCall},
+	"new-service":         {ofService, (*deriver).readNewServiceCall},
+	"set-itemproperty":    {ofRegistry, (*deriver).readItemPropertyCall},
+	"new-itemproperty":    {ofRegistry, (*deriver).readItemPropertyCall},
+	"new-item":            {ofRegistry, (*deriver).readItemCall},
+	"set-item":            {ofRegistry, (*deriver).readItemCall},
+	".setvalue":           {ofRegistry, (*deriver).readSetValueCall},
+	".regwrite":           {ofRegistry, (*deriver).readRegWriteCall},
+	"remove-item":         {RegistryDeletion, (*deriver).readRemovalCall},
+	"remove-itemproperty": {RegistryDeletion, (*deriver).readRemovalCall},
+	"clear-itemproperty":  {RegistryDeletion, (*deriver).readRemovalCall},
 }
 
-// addEffects adds the services, tasks and registry values that a script creates.
+// addEffects adds what a script does to services, tasks, registry values and files.
 func (d *deriver) addEffects(source string, script *cmdline.Script) {
-	for i := range script.Calls {
-		call := &script.Calls[i]
-		if effect, ok := effects[call.Program]; ok && d.wants(effect.categories) {
-			d.execution = executionOf(source, script, call.IsLoaded)
-			effect.read(d, call.Arguments)
+	process := d.actor
+	// The parser limits the calls. Each may have an effect, so that harmless ones cannot use up the limit.
+	d.limit += len(script.Calls)
+	for _, rank := range ranks {
+		for i := range script.Calls {
+			call := &script.Calls[i]
+			effect, hasEffect := effects[call.Program]
+			if rankOf(call) != rank || !hasEffect && len(call.Writes) == 0 {
+				continue
+			}
+			d.cause = cause{script: script, execution: rank.execution(source, script), isConditional: call.IsConditional}
+			// The log of the effect itself would name this program.
+			if i > 0 || source != "process" {
+				d.actor.program = call.Performer()
+				d.actor.kind = program.Describe(d.actor.program).Kind
+			}
+			if d.wants(effect.categories) && hasEffect {
+				effect.read(d, call.Arguments)
+			}
+			for _, file := range call.Writes {
+				if file != "nul" && file != "$null" {
+					d.addFileWrite(file)
+				}
+			}
+			d.actor = process
 		}
 	}
-	d.execution = ""
+	d.cause = cause{}
 }
 
 // findSwitch returns the index of /name or -name, or -1.
@@ -51,13 +79,18 @@ func switchValue(arguments []string, name string) string {
 }
 
 // readRegCall reads "reg add KEY /v NAME /t TYPE /d DATA". /ve, or /d without a name, writes the key's default value.
+// It also reads "reg delete".
 func (d *deriver) readRegCall(arguments []string) {
-	if len(arguments) < 2 || arguments[0] != "add" {
+	if len(arguments) < 2 || arguments[0] != "add" && arguments[0] != "delete" {
 		return
 	}
 	name, value := switchValue(arguments, "v"), switchValue(arguments, "d")
 	if findSwitch(arguments, "ve") >= 0 || findSwitch(arguments, "d") >= 0 {
 		name = cmp.Or(name, defaultValueName)
+	}
+	if arguments[0] == "delete" {
+		d.addRegistryDeletion(arguments[1] + `\` + name)
+		return
 	}
 	if strings.HasSuffix(switchValue(arguments, "t"), "word") { // reg_dword or reg_qword
 		value = formatDecimal(value) // such as 0x10 to 16
@@ -97,50 +130,48 @@ func (d *deriver) readSchtasksCall(arguments []string) {
 }
 
 func (d *deriver) readNewServiceCall(arguments []string) {
-	values := bindParameters(arguments, "name", "binarypathname")
+	values := cmdline.BindParameters(arguments, "name", "binarypathname")
 	if values[1] != "" {
 		d.addService(values[0], values[1])
 	}
 }
 
 func (d *deriver) readItemPropertyCall(arguments []string) {
-	values := bindParameters(arguments, "path", "name", "value")
+	values := cmdline.BindParameters(arguments, "path", "name", "value")
 	if key, ok := normalizeKey(values[0] + `\` + values[1]); ok && values[1] != "" {
 		d.addRegistryWrite(key, formatDecimal(values[2]))
 	}
 }
 
-// switchParameters are the parameters of the cmdlets above that take no value.
-var switchParameters = []string{"force", "passthru", "verbose", "confirm", "whatif"}
+// readItemCall reads New-Item and Set-Item, whose value becomes the default value of a key.
+func (d *deriver) readItemCall(arguments []string) {
+	values := cmdline.BindParameters(arguments, "path", "value", "name")
+	if key, ok := normalizeKey(values[0] + `\` + values[2] + `\` + defaultValueName); ok && values[1] != "" {
+		d.addRegistryWrite(key, values[1])
+	}
+}
 
-// bindParameters returns the values of a cmdlet's parameters, which are listed in the order of their positions. As in
-// PowerShell, a name may be abbreviated.
-func bindParameters(arguments []string, parameters ...string) []string {
-	values := make([]string, len(parameters))
-	var positional []string
-	for i := 0; i < len(arguments); i++ {
-		option, isNamed := strings.CutPrefix(arguments[i], "-")
-		if !isNamed || option == "" {
-			positional = append(positional, arguments[i])
-			continue
-		}
-		// -LiteralPath is treated as -Path. A value may be attached with a colon, as in -Name:value.
-		name, value, hasValue := strings.Cut(strings.TrimPrefix(option, "literal"), ":")
-		isMeant := func(parameter string) bool { return strings.HasPrefix(parameter, name) }
-		position := slices.IndexFunc(parameters, isMeant)
-		takesValue := position >= 0 || !slices.ContainsFunc(switchParameters, isMeant)
-		if takesValue && !hasValue && i+1 < len(arguments) {
-			i++
-			value = arguments[i]
-		}
-		if position >= 0 {
-			values[position] = value
-		}
+func (d *deriver) readRemovalCall(arguments []string) {
+	values := cmdline.BindParameters(arguments, "path", "name")
+	// Without a drive or a provider, the path is that of a file.
+	if strings.Contains(values[0], ":") {
+		d.addRegistryDeletion(values[0] + `\` + values[1])
 	}
-	for i := range values {
-		if values[i] == "" && len(positional) > 0 {
-			values[i], positional = positional[0], positional[1:]
-		}
+}
+
+// readSetValueCall reads [Microsoft.Win32.Registry]::SetValue(KEY, NAME, DATA).
+func (d *deriver) readSetValueCall(arguments []string) {
+	if len(arguments) >= 3 {
+		d.readRegWriteCall([]string{arguments[0] + `\` + arguments[1], arguments[2]})
 	}
-	return values
+}
+
+// readRegWriteCall reads the method RegWrite(PATH, DATA) of WScript.Shell.
+func (d *deriver) readRegWriteCall(arguments []string) {
+	if len(arguments) < 2 {
+		return
+	}
+	if key, ok := normalizeKey(nameDefaultValue(arguments[0])); ok {
+		d.addRegistryWrite(key, formatDecimal(arguments[1]))
+	}
 }

@@ -33,6 +33,7 @@ var fields = map[string]Field{
 	"Service":         func(list []string, a *Activity) []string { return append(list, a.Service) },
 	"Task":            func(list []string, a *Activity) []string { return append(list, a.Task) },
 	"Key":             func(list []string, a *Activity) []string { return append(list, a.Key) },
+	"DeletedKey":      func(list []string, a *Activity) []string { return append(list, a.DeletedKey) },
 	"Value":           func(list []string, a *Activity) []string { return append(list, a.Value) },
 	"Share":           func(list []string, a *Activity) []string { return append(list, a.Share) },
 	"Access":          func(list []string, a *Activity) []string { return append(list, a.Access...) },
@@ -70,14 +71,15 @@ var commandFields = []string{
 
 // fieldNames lists the further fields of each category.
 var fieldNames = map[Category][]string{
-	Command:         append([]string{"CommandSource", "Output", "OutputFolder", "OutputMode"}, commandFields...),
-	ProcessCreation: commandFields,
-	ServiceCreation: append([]string{"Service"}, commandFields...),
-	TaskCreation:    append([]string{"Task"}, commandFields...),
-	RegistryWrite:   {"Key", "Value"},
-	ProcessOpen:     {"TargetProgram", "Access"},
-	FileWrite:       {"Path", "PathFolder", "AddedExtension"},
-	ShareAccess:     {"Share", "Path", "Access"},
+	Command:          append([]string{"CommandSource", "Output", "OutputFolder", "OutputMode"}, commandFields...),
+	ProcessCreation:  commandFields,
+	ServiceCreation:  append([]string{"Service"}, commandFields...),
+	TaskCreation:     append([]string{"Task"}, commandFields...),
+	RegistryWrite:    {"Key", "Value"},
+	RegistryDeletion: {"DeletedKey"},
+	ProcessOpen:      {"TargetProgram", "Access"},
+	FileWrite:        {"Path", "PathFolder", "AddedExtension"},
+	ShareAccess:      {"Share", "Path", "Access"},
 }
 
 // LookupField returns the Field with the given name, or nil if the category has no such field. Any has all fields.
@@ -168,12 +170,15 @@ func appendConsumers(list []string, c *cmdline.Call) []string {
 	return append(list, c.PipedTo...)
 }
 
+// withoutCommand are the categories that have no fields of a command, even if a script has caused them.
+const withoutCommand = RegistryWrite | RegistryDeletion | FileWrite
+
 // maxCallsForTools is the most calls that a script may have for each of them to list the programs of all.
 const maxCallsForTools = 64
 
 // appendTools appends the programs of all calls of the script.
 func appendTools(list []string, a *Activity) []string {
-	if a.Script == nil || a.Call != nil && len(a.Script.Calls) > maxCallsForTools {
+	if a.Script == nil || a.Category&withoutCommand != 0 || a.Call != nil && len(a.Script.Calls) > maxCallsForTools {
 		return list
 	}
 	for i := range a.Script.Calls {
@@ -188,7 +193,7 @@ func appendPatterns(list []string, a *Activity) []string {
 	switch {
 	case a.Call != nil:
 		return append(list, a.Call.Patterns...)
-	case a.Script != nil:
+	case a.Script != nil && a.Category&withoutCommand == 0:
 		return append(list, a.Script.Patterns...)
 	}
 	return list

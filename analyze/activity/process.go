@@ -3,6 +3,7 @@ package activity
 import (
 	"cmp"
 	"path"
+	"slices"
 	"strings"
 
 	"fengsui/analyze/cmdline"
@@ -89,6 +90,7 @@ func (d *deriver) readProcessStart() {
 		executable = ""
 	}
 	script := cmdline.ParseWindowsProcess(name, executable, arguments)
+	script.ResolvePaths(d.event.Text(event.ProcessWorkingDirectory))
 	// Disguises records the obfuscation techniques that were found in the command. Renaming counts as one.
 	if d.actor.isRenamed() {
 		script.Disguises |= cmdline.Renamed
@@ -112,15 +114,44 @@ func (d *deriver) setParent() {
 	a.elevatorPath = d.event.Text(event.ProcessElevatedBy)
 }
 
-// executionOf returns how sure it is that code from a source has run.
-func executionOf(source string, script *cmdline.Script, isLoaded bool) Execution {
+// rank orders calls by how sure it is that they run. A rule reports only its first match, so the surest come first.
+type rank uint8
+
+const (
+	directRank rank = iota
+	scheduledRank
+	conditionalRank
+	dormantRank
+)
+
+var ranks = []rank{directRank, scheduledRank, conditionalRank, dormantRank}
+
+func rankOf(call *cmdline.Call) rank {
 	switch {
-	case isLoaded:
+	case call.IsConditional:
+		return conditionalRank
+	case call.IsLoaded:
+		return dormantRank
+	case call.IsScheduled:
+		return scheduledRank
+	}
+	return directRank
+}
+
+// execution returns how sure it is that code of this rank from a source has run.
+func (r rank) execution(source string, script *cmdline.Script) Execution {
+	switch {
+	case r >= conditionalRank:
 		return Loaded
-	case source != "process" || script.Unparsed:
+	case r == scheduledRank || source != "process" || script.Unparsed:
 		return Scripted
 	}
 	return Started
+}
+
+// isOnlyConditional reports whether all loaded calls of a script stand in branches.
+func isOnlyConditional(script *cmdline.Script) bool {
+	return !slices.ContainsFunc(script.Calls, func(call cmdline.Call) bool { return rankOf(&call) == dormantRank })
 }
 
 // addDefinition adds an activity that has a command line as a whole, with the first of its calls.
@@ -135,6 +166,7 @@ func (d *deriver) addDefinition(a Activity, script *cmdline.Script) {
 	if script.LoadedText != "" {
 		a.Command = script.LoadedText
 		a.Execution = Loaded
+		a.IsConditional = isOnlyConditional(script)
 		d.add(a)
 	}
 }
@@ -146,20 +178,24 @@ func (d *deriver) addCommand(source string, script *cmdline.Script) {
 	}
 	// The parser limits the calls, so they need no further limit.
 	d.limit += len(script.Calls)
-	for _, isLoaded := range []bool{false, true} {
+	for _, rank := range ranks {
 		a := Activity{
 			Category:      Command,
 			CommandSource: source,
 			Disguises:     script.Disguises,
-			Execution:     executionOf(source, script, isLoaded),
+			Execution:     rank.execution(source, script),
+			IsConditional: rank == conditionalRank,
 			Script:        script,
 		}
-		whole := script.Text
-		if isLoaded {
+		whole := ""
+		if rank == directRank {
+			whole = script.Text
+		} else if rank == dormantRank && script.LoadedText != "" {
 			whole = script.LoadedText
+			a.IsConditional = isOnlyConditional(script)
 		}
 		for i := range script.Calls {
-			if a.Call = &script.Calls[i]; a.Call.IsLoaded == isLoaded {
+			if a.Call = &script.Calls[i]; rankOf(a.Call) == rank {
 				a.Command = a.Call.Text
 				d.add(a)
 			}
@@ -194,8 +230,12 @@ func (d *deriver) setLinuxActor() {
 }
 
 func (d *deriver) readLinuxCommand() {
-	line := d.event.Text(event.ProcessCommandLine)
-	if strings.TrimSpace(line) == "" {
+	line := strings.TrimSpace(d.event.Text(event.ProcessCommandLine))
+	// Some exploits start a program without any argument, not even its name.
+	if line == "" && d.event.Text(event.LogsourceCategory) == "process_creation" {
+		line = d.event.Text(event.ProcessExecutable)
+	}
+	if line == "" {
 		return
 	}
 	d.setLinuxActor()
@@ -217,7 +257,13 @@ func (d *deriver) readLinuxCommand() {
 		d.actor.program = path.Base(cmdline.NormalizeUnix(script.Calls[0].Path))
 		d.actor.kind = program.KindOf(d.actor.program, "" /* commandLine */)
 	}
+	script.ResolvePaths(d.event.Text(event.ProcessWorkingDirectory))
 	d.addCommand(source, &script)
+	// The process tracker rebuilds a pipeline whose elements were logged as separate processes.
+	if line := d.event.TextOf("fengsui.process.pipeline"); line != "" {
+		pipeline := cmdline.ParseShell(line)
+		d.addCommand("script", &pipeline)
+	}
 }
 
 // listArguments returns the arguments of the event's process, if the log has kept them apart.

@@ -79,6 +79,21 @@ func (d *deriver) addRegistryWrite(key, value string) {
 	}
 }
 
+// addRegistryDeletion adds the deletion of a key or a value, if path is one of the registry.
+func (d *deriver) addRegistryDeletion(path string) {
+	if key, ok := normalizeKey(path); ok {
+		d.add(Activity{Category: RegistryDeletion, DeletedKey: key})
+	}
+}
+
+// nameDefaultValue completes the path of a value whose name is empty.
+func nameDefaultValue(path string) string {
+	if strings.HasSuffix(path, `\`) {
+		return path + defaultValueName
+	}
+	return path
+}
+
 // formatDecimal rewrites text in decimal if it is a number, such as 0x10, and otherwise returns it unchanged.
 func formatDecimal(text string) string {
 	if number, ok := cmdline.ParseNumber(text); ok {
@@ -87,9 +102,17 @@ func formatDecimal(text string) string {
 	return text
 }
 
-// readSysmonRegistry derives a registry write from a Sysmon registry event. The actor is the writing program.
+// readSysmonRegistry derives a write or a deletion from a Sysmon registry event. The actor is the writing program.
 func (d *deriver) readSysmonRegistry() {
-	if strings.HasPrefix(d.eventData("EventType"), "Delete") {
+	d.setActor(d.eventData("Image"))
+	// Only an event that renames a key or a value has a NewName.
+	path := cmp.Or(d.eventData("NewName"), d.eventData("TargetObject"))
+	eventType := d.eventData("EventType")
+	if !strings.HasSuffix(eventType, "Key") {
+		path = nameDefaultValue(path)
+	}
+	if strings.HasPrefix(eventType, "Delete") {
+		d.addRegistryDeletion(path)
 		return
 	}
 	value := d.sysmonText("Details")
@@ -101,24 +124,24 @@ func (d *deriver) readSysmonRegistry() {
 		number := strings.Trim(value[len("DWORD "):], "()")
 		value = formatDecimal(strings.Replace(number, "-0x", "", 1))
 	}
-	// Only an event that renames a key or a value has a NewName.
-	key, _ := normalizeKey(cmp.Or(d.eventData("NewName"), d.eventData("TargetObject")))
-	d.setActor(d.eventData("Image"))
+	key, _ := normalizeKey(path)
 	d.addRegistryWrite(key, value)
 }
 
-// readRegistryAudit derives a registry write from an audit event of the Windows Security log.
+// readRegistryAudit derives a write or a deletion from an audit event of the Windows Security log.
 func (d *deriver) readRegistryAudit() {
 	// The event holds Windows message codes in place of these texts.
 	const valueDeleted, typeDWORD = "%%1906", "%%1876"
+	d.setActor(d.eventData("ProcessName"))
+	path := nameDefaultValue(d.eventData("ObjectName") + `\` + d.eventData("ObjectValueName"))
 	if d.eventData("OperationType") == valueDeleted {
+		d.addRegistryDeletion(path)
 		return
 	}
 	value := d.eventData("NewValue")
 	if d.eventData("NewValueType") == typeDWORD {
 		value = formatDecimal(value)
 	}
-	key, _ := normalizeKey(d.eventData("ObjectName") + `\` + cmp.Or(d.eventData("ObjectValueName"), defaultValueName))
-	d.setActor(d.eventData("ProcessName"))
+	key, _ := normalizeKey(path)
 	d.addRegistryWrite(key, value)
 }

@@ -17,6 +17,7 @@ func (d *deriver) addScript(text string) {
 }
 
 func (d *deriver) addParsedScript(script cmdline.Script) {
+	script.ResolvePaths("")
 	d.addCommand("script", &script)
 	d.addEffects("script", &script)
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/cmdline"
 	"fengsui/analyze/program"
 	"fengsui/capture/event"
 )
@@ -23,8 +24,8 @@ type Source struct {
 const (
 	ofService  = ServiceCreation | Command
 	ofTask     = TaskCreation | Command
-	ofRegistry = RegistryWrite | ofService
-	ofScript   = ofRegistry | ofTask
+	ofRegistry = RegistryWrite | RegistryDeletion | ofService
+	ofScript   = ofRegistry | ofTask | FileWrite
 )
 
 // The sources that several logs share.
@@ -112,8 +113,14 @@ type deriver struct {
 	list   []Activity
 	limit  int
 	actor  actor
-	// execution applies to the effects of the call that is being read.
-	execution Execution
+	cause  cause
+}
+
+// cause describes the call whose effects are being read.
+type cause struct {
+	script        *cmdline.Script
+	execution     Execution
+	isConditional bool
 }
 
 // actor is the process that performed the event's action. original is the name in its file's version information, which
@@ -146,8 +153,12 @@ func (d *deriver) add(a Activity) {
 	a.Origin = d.actor.origin
 	a.WriterPath = d.actor.writerPath
 	a.ElevatorPath = d.actor.elevatorPath
-	if a.Execution == "" || d.execution == Loaded {
-		a.Execution = d.execution
+	if a.Execution == "" || d.cause.execution == Loaded {
+		a.Execution = d.cause.execution
+		a.IsConditional = d.cause.isConditional
+	}
+	if a.Script == nil && d.cause.script != nil {
+		a.Script = d.cause.script
 	}
 	d.list = append(d.list, a)
 }

@@ -197,10 +197,12 @@ func (b *builder) addCommand(c command) string {
 	c.spellOut(name)
 	c.spellWithSlashes(name)
 	index := len(b.script.Calls)
-	call := Call{Program: name, Path: c.words[0].text, IsLoaded: b.isLoaded, isPOSIX: b.isPOSIX}
+	call := b.newCall(name, c.syntax)
 	arguments, nested := b.readArguments(&c, &call)
+	arguments = b.cleanWords(arguments)
+	first := b.cleanWords(c.words[:1])[0]
 
-	text := c.words[0].raw
+	text := first.raw
 	if len(arguments) > 0 {
 		text += " " + joinRaw(arguments)
 	}
@@ -218,11 +220,12 @@ func (b *builder) addCommand(c command) string {
 			call.Arguments = append(call.Arguments, b.foldCase(argument.text))
 		}
 	}
-	call.Path = b.foldCase(call.Path)
+	call.Path = b.foldCase(first.text)
+	call.isRedirected = slices.ContainsFunc(c.outputs, func(file string) bool { return !isDocument(file) })
 	call.Inputs = c.inputs
 	written := listWrittenFiles(name, &c)
 	for _, file := range slices.Concat(c.outputs, written) {
-		call.Writes = append(call.Writes, b.foldCase(file))
+		call.Writes = append(call.Writes, b.foldCase(b.cleanPaths(file)))
 	}
 	call.IsAppending = len(call.Writes) > 0 && c.isAppending(name, written)
 	for i := range c.consumers {

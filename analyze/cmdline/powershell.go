@@ -333,6 +333,7 @@ func (b *builder) addMethodArguments(member string, arguments *token) string {
 	if searchMethods[method] || dataMethods[method] || isAttribute {
 		return b.addGroup(arguments, usage{isData: true})
 	}
+	b.addMethodCall(method, arguments.children)
 	constants, isConstant := b.listConstants(arguments.children)
 	text := strings.Join(constants, " ")
 	isScript := scriptMethods[method] || strings.HasSuffix(member, "scriptblock]::create")

@@ -43,8 +43,15 @@ type Call struct {
 	IsOutputRun bool
 	// IsAppending is set if the call adds to the files that it writes, and empties none.
 	IsAppending bool
+	// IsConditional is set for a loaded call that only a condition of unknown value may keep from running. It is not set in
+	// a function that nothing calls.
+	IsConditional bool
+	// IsScheduled is set for a call in text that is written to a place from which the system runs it, such as a cron table.
+	IsScheduled bool
 
-	isPOSIX bool
+	syntax       language
+	isPOSIX      bool
+	isRedirected bool // its output goes to a file
 }
 
 // ParseWindowsProcess parses the command line of a Windows process. name is its program's name. executable is that
@@ -119,12 +126,15 @@ type builder struct {
 	isPOSIX bool
 	depth   int
 	// isLoaded is set while a function or a branch is read.
-	isLoaded  bool
-	isPartial bool
-	isInCmd   bool
-	seenCalls map[callKey]bool
-	payloads  []string            // the texts of decoded code
-	variables map[string][]string // the words of each variable whose value is known
+	isLoaded bool
+	// isDormant is set while loaded code is read that nothing is known to reach.
+	isDormant   bool
+	isScheduled bool
+	isPartial   bool
+	isInCmd     bool
+	seenCalls   map[callKey]bool
+	payloads    []string            // the texts of decoded code
+	variables   map[string][]string // the words of each variable whose value is known
 
 	// skipsSubstitutions is set while the words of a command are only looked at.
 	skipsSubstitutions bool
@@ -135,8 +145,8 @@ type builder struct {
 }
 
 type callKey struct {
-	text, context         string
-	isLoaded, isAppending bool
+	text, context                                     string
+	isLoaded, isConditional, isScheduled, isAppending bool
 }
 
 func newBuilder(isPOSIX bool) *builder {
@@ -180,6 +190,14 @@ func removeLoadedCode(text string) string {
 
 // addLoaded calls add, and marks what it reads as loaded.
 func (b *builder) addLoaded(add func() string) string {
+	wasDormant := b.isDormant
+	b.isDormant = true
+	defer func() { b.isDormant = wasDormant }()
+	return b.addConditional(add)
+}
+
+// addConditional is like addLoaded for a branch whose condition is not known.
+func (b *builder) addConditional(add func() string) string {
 	wasLoaded := b.isLoaded
 	b.isLoaded = true
 	text := add()
@@ -243,6 +261,14 @@ func (b *builder) flatten(text string) string {
 	return b.lastFlattened
 }
 
+// newCall returns a call that stands in the code that is being read.
+func (b *builder) newCall(name string, syntax language) Call {
+	return Call{
+		Program: name, IsLoaded: b.isLoaded, IsConditional: b.isLoaded && !b.isDormant, IsScheduled: b.isScheduled,
+		syntax: syntax, isPOSIX: b.isPOSIX,
+	}
+}
+
 // insertCall adds a call at an index, unless the script has the same call already.
 func (b *builder) insertCall(index int, call Call) {
 	// Most command lines have a single call, and need no map.
@@ -265,7 +291,10 @@ func (b *builder) insertCall(index int, call Call) {
 
 func (c *Call) key() callKey {
 	context := slices.Concat(c.Patterns, c.Writes, c.Inputs, c.PipedTo)
-	return callKey{text: c.Text, context: strings.Join(context, "\x00"), isLoaded: c.IsLoaded, isAppending: c.IsAppending}
+	return callKey{
+		text: c.Text, context: strings.Join(context, "\x00"),
+		isLoaded: c.IsLoaded, isConditional: c.IsConditional, isScheduled: c.IsScheduled, isAppending: c.IsAppending,
+	}
 }
 
 // finish returns the script. source is the input, and text is what parsing has returned for it.

@@ -76,8 +76,8 @@ func (s sample) canMatch(r *sigma.Rule) bool {
 			return true
 		}
 	}
-	// Try each single category. Command is the lowest bit, and Any, which stands for all categories, is the highest.
-	for one := activity.Command; one < activity.Any; one <<= 1 {
+	// Try each single category. Command is the lowest bit, and no event gives Any, which stands for all categories.
+	for one := activity.Command; one.String() != ""; one <<= 1 {
 		if category&(one|activity.Any) != 0 && s.gives(one) && s.fitCondition(condition, one) >= required {
 			return true
 		}
