@@ -55,6 +55,7 @@ var fields = map[string]Field{
 	"Arguments":      ofCall(func(list []string, c *cmdline.Call) []string { return c.AppendTerms(list) }),
 	"Input":          ofCall(func(list []string, c *cmdline.Call) []string { return append(list, c.Inputs...) }),
 	"ArgumentFolder": ofCall(appendArgumentFolders),
+	"Destination":    ofCall(appendDestinations),
 	"PipedTo":        ofCall(appendConsumers),
 }
 
@@ -66,7 +67,7 @@ var actorFields = []string{
 
 var commandFields = []string{
 	"Command", "Disguises", "Execution", "Tool", "ToolKind", "ToolFolder", "Tools", "Arguments", "ArgumentFolder",
-	"Input", "PipedTo", "SearchPattern",
+	"Input", "PipedTo", "SearchPattern", "Destination",
 }
 
 // fieldNames lists the further fields of each category.

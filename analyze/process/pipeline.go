@@ -84,8 +84,8 @@ func findToolContents(call *cmdline.Call) (reads, writes pipeContent) {
 		return slices.ContainsFunc(options, func(option string) bool { return slices.Contains(terms, option) })
 	}
 	switch name := call.Program; {
-	case name == "curl" && (!has("-o", "-O", "-I") || has("-o=-")),
-		name == "wget" && has("-O=-", "-O=/dev/stdout"),
+	case name == "curl" && (!has("-o", "-O", "-I") || has("-o=-", "-")),
+		name == "wget" && has("-O=-", "-", "-O=/dev/stdout"),
 		name == "xxd" && has("-r"),
 		(name == "base64" || name == "base32" || name == "openssl") && has("-d"):
 		return noContent, code

@@ -141,3 +141,28 @@ func TestOnlyRecentProcessesCountAsLost(t *testing.T) {
 		}
 	}
 }
+
+func TestAWindowsProcessEndsWithItsExitOrABoot(t *testing.T) {
+	const sysmon = "Microsoft-Windows-Sysmon/Operational"
+	const wininit = `Image=C:\Windows\System32\wininit.exe¦ProcessId=9¦ParentProcessId=8¦ParentImage=`
+	for _, c := range []struct {
+		channel    string
+		id         uint64
+		data, want string
+	}{
+		{"Security", 4608, "a=b", ""},
+		{"Security", 4689, "ProcessId=0x64", ""},
+		{sysmon, 5, "ProcessId=100", ""},
+		{sysmon, 1, wininit + `C:\Windows\System32\smss.exe`, ""},
+		{sysmon, 1, wininit + `C:\Users\Public\smss.exe`, "web_server"},
+		{"Application", 4608, "a=b", "web_server"},
+		{sysmon, 5, "ProcessId=104", "web_server"},
+	} {
+		var tracker Tracker
+		tracker.start(0, 100, 50, "w3wp")
+		tracker.Observe(newEvent("pc1", c.channel, c.id, 10, c.data))
+		if got := tracker.start(60, 200, 100, "cmd").Text(event.ProcessOrigin); got != c.want {
+			t.Errorf("after %s %d %s: got the origin %q, want %q", c.channel, c.id, c.data, got, c.want)
+		}
+	}
+}

@@ -9,17 +9,38 @@ advice: >-
 advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机，保留进程、文件和日志，查明入侵途径，并重置该主机上用过的口令。
 level: high
 proves: intrusion victim:suspicious
-routine: script
+routine: setting
 tags: [attack.t1070.002, attack.t1070.003]
 logsource: {product: linux, category: command}
 detection:
   removed:
   - Tool: [rm, shred, unlink]
-    Arguments: &logs [/var/log/wtmp, /var/log/btmp, /var/log/lastlog, /var/log/secure, /var/log/auth.log, /var/log/audit/audit.log, '*.bash_history']
+    Arguments: &logs [/var/log/wtmp, /var/log/btmp, /var/log/lastlog, /var/log/secure, /var/log/auth.log, /var/log/audit/audit.log, '*.bash_history',
+      '*.zsh_history']
   - {Tool: rm, Arguments|re: '^/var/log(/audit|/journal)?/?\*?$'}
-  overwritten: [{Output: *logs}, {Tool: sed, Output: /var/log/messages}, {Tool: ln, Arguments: /dev/null, Output|endswith: _history}]
-  kept: [{Tool: [touch, install]}, {OutputMode: append}]
+  overwritten: {Output: *logs}
+  # The rule linux-traces-forged reports the last four programs.
+  kept: [{Tool: [touch, sed, ln, dd, utmpdump]}, {OutputMode: append}]
   condition: removed or (overwritten and not kept)
+---
+name: linux-traces-forged
+title: Linux logs or shell history were edited
+title_zh: Linux 日志或命令历史被篡改
+description: The command removed chosen lines, overwrote the file, or diverted it. Freeing space and cleaning an image need none of that.
+description_zh: 命令删除了指定的行、覆写了文件，或把文件指向别处。清理磁盘和制作镜像都不需要这样做。
+level: high
+proves: intrusion victim:suspicious
+routine: script
+tags: [attack.t1070.002, attack.t1070.003]
+logsource: {product: linux, category: command}
+detection:
+  forged:
+  - Tool: [sed, ln, dd, utmpdump]
+    Output|re: &logs '^/var/log/([wb]tmp|lastlog|secure|auth\.log|messages|syslog|cron|audit/audit\.log)$|/run/utmp$|\.\w+_history$'
+  - {Tool: sed, Output|re: '^/var/log/|access[._]log$', Arguments|re: '^/\d+\W+\d+\W+\d+\W+\d+/d$'}
+  # Guides for hardening divert the history of database clients, which may hold passwords.
+  client: {Output|endswith: [.mysql_history, .psql_history], Tool: ln}
+  condition: forged and not client
 ---
 name: linux-journal-emptied
 title: The journal of a Linux machine was emptied
@@ -42,7 +63,7 @@ description: Commands of this session will not be recorded. Intruders do this fi
 description_zh: 本次会话的命令不会再被记录，入侵者登录后往往先做这一步。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.003]
 logsource: {product: linux, category: command}
 detection:
@@ -50,16 +71,45 @@ detection:
   - {Tool: unset, Arguments: HISTFILE}
   - {Tool: history, Arguments: -c}
   - {Tool: set, Arguments|all: [+o, history]}
-  - Command|re: '\bHIST(FILE=/dev/null|(FILE)?SIZE=0\b)'
+  - Command|re: '\bHIST(FILE=/dev/null|(FILE)?SIZE=0\b|IGNORE=\*( |$))'
   condition: disabled
 ---
 name: linux-defense-stopped
 title: Linux auditing or protection was turned off
 title_zh: Linux 审计或防护被关闭
-description: The command stopped auditing, logging, AppArmor or a security agent.
-description_zh: 命令停止了审计、日志、AppArmor 或主机安全代理。
+description: The command stopped auditing, logging, AppArmor or another protection of the system.
+description_zh: 命令停止了审计、日志、AppArmor 或系统的其他防护。
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
+level: medium
+proves: none
+routine: setting
+tags: [attack.t1562.001]
+logsource: {product: linux, category: activity}
+detection:
+  service: {Arguments|contains: [auditd, rsyslog, syslog-ng, journald, apparmor, clamav]}
+  stopped:
+  - {Tool: [systemctl, service], Arguments: [stop, disable, mask, kill]}
+  - Tool: [pkill, killall]
+  reload: {Command|re: '^\S*(kill|killall|systemctl .*kill) (.* )?(-|-s |--signal[= ])(SIG)?(HUP|USR1)\b'}
+  setting:
+  - {Tool: auditctl, Arguments|cased: [-e=0, -D, 'never,task', 'task,never']}
+  - Tool: aa-teardown
+  - {Tool: auditctl, Arguments: [--signal=stop, --signal=TERM]}
+  - {Tool: [auditd, rsyslog, apparmor], Command|contains: /init.d/, Arguments: [stop, uninstall]}
+  - {Output|contains: /journald.conf, Command|contains: Storage=none}
+  - {Tool: [rm, mv], Arguments: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/audit/rules.d, /etc/rsyslog.conf]}
+  - {Output: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/rsyslog.conf], Tool: [':', echo, truncate], OutputMode: replace}
+  - Command|re: '(sysctl .*kernel\.(randomize_va_space|yama\.ptrace_scope) ?= ?0|echo 0 > ?/proc/sys/kernel/randomize_va_space)'
+  audited: ['op=set audit_enabled=0 old=1']
+  package: [{Origin: installer}, {ParentProgram: [augenrules, logrotate], ParentFolder: protected}]
+  condition: ((service and stopped and not reload) or setting or audited) and not package
+---
+name: linux-security-agent-stopped
+title: A security agent on a Linux machine was stopped or removed
+title_zh: Linux 主机安全代理被停止或卸载
+description: The agent no longer watches the machine. Miners and intruders remove such agents first.
+description_zh: 该代理不再监测这台主机。挖矿程序和入侵者往往先除掉这类代理。
 level: medium
 proves: none
 routine: script
@@ -67,23 +117,18 @@ tags: [attack.t1562.001]
 logsource: {product: linux, category: command}
 detection:
   agent:
-    Arguments|contains: [auditd, rsyslog, syslog-ng, journald, apparmor, fengsui-agent, aegis, AliYunDun, aliyun, YDService, YDLive,
-      hostguard, bcm-agent, titanagent, safedog, yunsuo, edr_agent, wazuh-agent, osqueryd, falco, clamav, sysmon, falcon-sensor, cbdaemon, auditbeat]
+    Arguments|contains: [fengsui-agent, aegis, aliyun, YDService, YDLive, hostguard, bcm-agent, titanagent, safedog, yunsuo, edr_agent,
+      wazuh-agent, ossec, osqueryd, falco, sysmon, cbdaemon, cbagentd, auditbeat, mdatp, elastic-endpoint]
   stopped:
   - {Tool: [systemctl, service], Arguments: [stop, disable, mask, kill]}
   - Tool: [pkill, killall]
-  reload: {Arguments|endswith: [HUP, USR1]}
-  setting:
-  - {Tool: auditctl, Arguments|cased: [-e=0, -D, 'never,task', 'task,never']}
-  - Tool: aa-teardown
-  - {Tool: [auditd, rsyslog, apparmor, aegis], Command|contains: /init.d/, Arguments: [stop, uninstall]}
+  removed:
+  - {Tool: aegis, Command|contains: /init.d/, Arguments: [stop, uninstall]}
   - {Tool|contains: uninst, Command|contains: [aegis, /qcloud/]}
-  - {Output|contains: /journald.conf, Command|contains: Storage=none}
-  - {Tool: [rm, mv], Arguments: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/audit/rules.d, /etc/rsyslog.conf]}
-  - {Output: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/rsyslog.conf], Tool: [':', echo, truncate], OutputMode: replace}
-  - Command|re: '(sysctl .*kernel\.(randomize_va_space|yama\.ptrace_scope) ?= ?0|echo 0 > ?/proc/sys/kernel/randomize_va_space)'
-  package: [{Origin: installer}, {ParentProgram: [augenrules, logrotate], ParentFolder: protected}]
-  condition: ((agent and stopped and not reload) or setting) and not package
+  - {Tool: sysmon, Arguments: -u}
+  - {Tool: mdatp, Arguments|all: [real-time-protection, disabled]}
+  package: [{Origin: installer}, {ParentProgram: logrotate, ParentFolder: protected}]
+  condition: ((agent and stopped) or removed) and not package
 ---
 name: linux-firewall-disabled
 title: The firewall or SELinux of a Linux machine was turned off
@@ -137,5 +182,5 @@ tags: [attack.t1070.006]
 logsource: {product: linux, category: command}
 detection:
   forged: {Tool: touch, Arguments: [-r, -t, -d]}
-  file: {Command|re: ' ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*|\S*(\.php|\.jspx?|authorized_keys))( -.*)?$'}
+  file: {Command|re: ' ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*|\S*(\.php|\.jspx?|authorized_keys|\.service|\.ko))( -.*)?$'}
   condition: forged and file

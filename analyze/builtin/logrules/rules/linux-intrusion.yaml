@@ -17,7 +17,7 @@ detection:
   - {ToolKind: shell, Input|startswith: *socket}
   # A script that only waits for a port opens it too, but gives it to no shell.
   - {Tools: exec, Command|re: 'exec \d+<> ?/dev/(tcp|udp)/.*(sh( -i)? \d?[<>]&[3-9]|cat <&\d+ \|.*\$\w+ .*>&\d)'}
-  netcat: {Tool: nc, Arguments|re: '^-[ec]=\S*\b(ba|da|z|a)?sh\b'}
+  netcat: {Tool: nc, Arguments|re: '^-[ec]=\S*\b(ba|da|z|a|k|t?c)?sh\b'}
   piped:
   - {Tool: [nc, telnet], PipedTo: code, Tools: [mkfifo, mknod]}
   - {ToolKind: shell, Arguments: -i, PipedTo: [nc, telnet, openssl]}
@@ -25,6 +25,8 @@ detection:
   scripted:
   - ToolKind: interpreter
     Command|re|i: '(socket|fsockopen).*(dup2|pty\.spawn|sh -i|sh <&|>&S|child_process|popen\(|proc_open\()'
+  - {ToolKind: interpreter, Command|re|i: '(socket|fsockopen|net\W*\.connect).*\b(exec\w*|spawn|call|run|system)[ (\[]+(/usr)?(/bin/)?(ba|da)?sh\b'}
+  - {ToolKind: interpreter, Command|re: 'child_process.*spawn\((/bin/)?(ba)?sh\b.*\.pipe\(\w+\.stdin|IO::Socket.*fdopen.*system'}
   - {Tool: awk, Command|re: '/inet/tcp/0/.*\|& ?getline'}
   condition: redirected or netcat or piped or socat or scripted
 ---
@@ -38,11 +40,14 @@ proves: intrusion victim:suspicious
 tags: [attack.t1105, attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
-  fetch: {Tool: [curl, wget], Arguments|re: '\b\d{1,3}(\.\d{1,3}){3}(:\d+)?/'}
+  fetch: {Tool: [curl, wget], Destination: address}
   run: [{PipedTo: code}, {Tools: chmod}]
   unattended: {Tool: [curl, wget], PipedTo: code, Origin: [scheduler, web_server, database, application]}
-  inside: {Arguments|re: '(^|[/@])((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|localhost\b)|\.gov\.cn(/|:|$)'}
-  condition: ((fetch and run) or unattended) and not inside
+  inside: {Destination: inside}
+  outside: {Destination: outside}
+  raw: {Tool: [nc, telnet], PipedTo: code, Destination: outside}
+  inline: {ToolKind: interpreter, Command|re: '\b(exec|eval) ?\(.{0,60}(urlopen|requests\.get|file_get_contents|get)\(http://'}
+  condition: (fetch and run) or (unattended and (outside or not inside)) or raw or inline
 ---
 name: linux-script-from-web
 title: A Linux machine ran a script from a website
@@ -51,14 +56,19 @@ description: The command pipes a download into a shell. Some products are instal
 description_zh: 命令把下载的内容直接交给 Shell 执行。部分软件和恶意程序都用这种方式安装。
 level: medium
 proves: none
-routine: [script, vendor]
+routine: [setting, vendor]
 tags: [attack.t1105, attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
   run: {Tool: [curl, wget], PipedTo: code}
-  by_address: {Arguments|re: '\b\d{1,3}(\.\d{1,3}){3}\b|(^|/)localhost\b|\.gov\.cn(/|:|$)'}
+  by_address: {Destination: address}
+  inside: {Destination: inside}
+  outside: {Destination: outside}
+  # Without the shell's start, the log does not show whether a script has run an installer.
+  rebuilt: {fengsui.process.pipeline|exists: true, Arguments|startswith: 'https://'}
+  parent: {ParentKind: shell}
   known: {Origin: [scheduler, web_server, database, application, installer, management]}
-  condition: run and not by_address and not known
+  condition: run and not by_address and not known and (outside or not inside) and (parent or not rebuilt)
 ---
 name: linux-encoded-command
 title: A Linux machine ran an encoded command
@@ -73,8 +83,12 @@ detection:
   decoded:
   - {Tool: [base64, base32, openssl], Arguments: -d, PipedTo: code}
   - {Tool: xxd, Arguments: -r, PipedTo: code}
-  - {Tool: python, Arguments: -c, Command|re: 'exec\(.{0,80}(b64decode|decode\(base64)'}
+  - {Tool: python, Arguments: -c, Command|re: 'exec\(.{0,80}(b(32|64|85)decode|decode\((base64|hex)|fromhex|unhexlify|marshal\.loads)'}
   - {Tool: php, Arguments: -r, Command|re: 'eval\(.{0,20}base64_decode'}
+  - {Tool: [perl, ruby, node], Arguments: -e, Command|re|i: '\b(eval|system|exec)\b.{0,40}(decode_base64|decode64|Buffer\.from\(.*base64)'}
+  - {Tool: [rev, uudecode], PipedTo: code}
+  # These are the first bytes of an ELF program.
+  - {Tools: [base64, xxd], Command|re: '\b(f0VMRg[EI]B|7f454c460[12]01)'}
   condition: decoded
 ---
 name: linux-fileless-execution
@@ -93,7 +107,9 @@ detection:
   - {ToolKind: interpreter, Command|re: 'memfd_create|syscall\((319|279)\b'}
   - {Tool: dd, Output: '/proc/*/mem'}
   runtime: {ProgramPath|startswith: ['/memfd:runc', '/memfd:crun', '/memfd:lxc']}
-  condition: memory and not runtime
+  # Any program can choose those names, but a container's runtime is started by its own kind.
+  imitated: [{Origin: [web_server, database, application, service]}, {ParentKind: [shell, interpreter]}, {ParentFolder: writable}]
+  condition: memory and (imitated or not runtime)
 ---
 name: linux-disguised-program
 title: A Linux program hid in a temporary folder or posed as part of the system
@@ -108,13 +124,15 @@ detection:
   disguised:
   - {Command|startswith: ['[kworker', '[kthread', '[ksoftirqd', '[kswapd', '[migration', '[rcu_'], ProgramPath|startswith: /}
   - {Tool: exec, Arguments|startswith: '-a=['}
-  - {ProgramFolder: shared, ProgramPath|contains: /.}
   - {ProgramFolder: writable, Program: ['kworker*', 'kswapd*', 'kthread*', sshd, crond, cron, 'systemd*', rsyslogd, dbus-daemon]}
   - {Tool: mount, Arguments: [--bind, -o=bind], Arguments|re: '^/proc/\d+'}
   - ProgramPath|re: '^(/usr)?/(s?bin|lib(64)?|etc)/\.[^/]+$'
   - {Tool: [cp, ln], Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', OutputFolder: shared}
+  - {Tool: cp, Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', Output|re: '/(\.[^/.]+|crond?|sshd|kworker[^/]*|systemd[^/]*)$'}
+  hidden: {ProgramFolder: shared, ProgramPath|contains: /.}
   app_image: {ProgramPath|startswith: /tmp/.mount_}
-  condition: disguised and not app_image
+  unattended: [{Origin: [web_server, database, application, service, scheduler]}, {fengsui.session.kind: ssh}, {Writer|exists: true}]
+  condition: disguised or (hidden and (unattended or not app_image))
 ---
 name: linux-program-in-shared-folder
 title: A Linux machine ran a program from a temporary folder
@@ -127,11 +145,34 @@ tags: [attack.t1059, attack.t1036]
 logsource: {product: linux, category: command}
 detection:
   started: {ProgramFolder: shared}
-  routine:
-  - Origin: [installer, management]
-  - ProgramPath|contains: [/., /go-build, /pip-, /dev/shm/, /run/shm/]
-  - ParentProgram: [make, cmake, go, cargo]
-  condition: started and not routine
+  managed: {Origin: [installer, management]}
+  built:
+  - {ParentProgram: [make, cmake, go, cargo, ninja], ParentFolder: protected}
+  - {Writer: [ld, 'ld.*', '*-ld.bfd', link], fengsui.process.ancestors: [make, cmake, go, cargo, ninja]}
+  # Other rules report these.
+  hidden: {ProgramPath|contains: [/., /dev/shm/, /run/shm/]}
+  installer:
+    Origin: person
+    ProgramPath|re|i: '(install|setup|configure)[^/]*$|\.(run|sh|bundle)$'
+  root: [{user.id: '0'}, {User: root}]
+  condition: started and not managed and not built and not hidden and not (installer and root)
+---
+name: linux-installer-in-shared-folder
+title: An administrator ran an installer from a temporary folder
+title_zh: 管理员运行了临时目录中的安装程序
+description: Somebody who had logged in ran it as root. Only its name says that it is an installer, so it counts beside other findings.
+description_zh: 已登录的用户以 root 身份运行了该程序。仅凭文件名无法确认它是安装程序，因此会与其他发现合并研判。
+level: low
+proves: none
+tags: [attack.t1059, attack.t1036]
+logsource: {product: linux, category: command}
+detection:
+  installer:
+    ProgramFolder: shared
+    Origin: person
+    ProgramPath|re|i: '(install|setup|configure)[^/]*$|\.(run|sh|bundle)$'
+  root: [{user.id: '0'}, {User: root}]
+  condition: installer and root
 ---
 name: linux-miner
 title: A Linux machine started a miner
@@ -162,12 +203,14 @@ logsource: {product: linux, category: command}
 detection:
   tunnel:
   - {Tool: frpc, Arguments: [-c, --config, tcp]}
-  - {Tool: [ngrok, cpolar], Arguments: [tcp, http]}
+  - {Tool: [ngrok, cpolar], Arguments: [tcp, http, tls, start]}
   - {Tool: gost, Arguments: -L}
   - {Tool: iox, Arguments: [fwd, proxy]}
   - {Tool: natapp, Arguments: -authtoken}
   - {Tool: cloudflared, Arguments: tunnel}
-  - Tool: [iodine, dnscat, dnscat2, pingtunnel, ptunnel, gs-netcat]
+  - Tool: [iodine, dnscat, dnscat2, pingtunnel, ptunnel, gs-netcat, icmptunnel, dns2tcpc, neoreg.py, suo5, revsocks]
+  - {Tool: [chisel, wstunnel], Arguments: [client, server]}
+  - {Tool: ssh, Arguments: -R, Arguments|endswith: [serveo.net, localhost.run, .pinggy.io, .ngrok.com, .ngrok-agent.com]}
   - Arguments|all: [-server, -vkey]
   - Arguments|all: [-connect, -ignore-cert]
   - Arguments|all: [client, 'R:*socks']
@@ -220,7 +263,10 @@ detection:
   - {Tool|startswith: [fscan, kscan], Arguments: [-h, -hf, -t]}
   - {Tool: [masscan, zmap], Arguments: [-p, --ports]}
   - {Tool: [hydra, medusa, ncrack], Arguments: [-l, -p, -u]}
-  - Tool|startswith: [pnscan, linpeas, linenum, linux-exploit-suggester, pspy]
+  - Tool|startswith: [pnscan, linpeas, linenum, linux-exploit-suggester, pspy, linuxprivchecker, unix-privesc-check, autosuid, deepce, impacket-]
+  - Tool: [sqlmap, sqlmap.py, msfvenom, crackmapexec, netexec, kerbrute, responder.py, secretsdump.py]
+  - {Tool: [john, hashcat], Arguments: [--wordlist, --format, -m, '*shadow*']}
+  - {Tool: [curl, wget], Arguments|re|i: '^https?://.*/(linpeas|linenum|linux-exploit-suggester|pspy|fscan|mimipenguin)[^/]*$'}
   # Scanners are renamed, but their options stay.
   - Arguments|re: '^-h=\d+\.\d+\.\d+\.\d+/(8|16|24)$'
   condition: tool
@@ -243,10 +289,11 @@ detection:
   asked:
   - Tool: whoami
   - Command|re: '^(\S*/)?id$'
-  - {Tool: [cat, head, tail, more], Arguments: [/etc/passwd, /etc/shadow]}
+  - {Tool: [cat, head, tail, more, less, tac, nl, od, xxd, strings, base64], Arguments: [/etc/passwd, /etc/shadow]}
   # A server's own start script checks its account, and so does a script in a protected folder.
-  script: {ParentCommandLine|re: '^\S*sh (-\w+ )?/(usr|opt|etc)/'}
-  condition: server and asked and not script
+  script: {fengsui.process.run_by: site_script, ParentKind: shell}
+  protected: {ParentCommandLine|re: '^\S*sh (-[eux]+ )?/(usr|opt|etc)(/\w[\w.-]*)+( |$)'}
+  condition: server and asked and not (script and protected)
 ---
 name: linux-server-starts-tool
 title: A web or database server ran a command that is typical of an intruder
@@ -261,23 +308,78 @@ detection:
   server: {Origin: [web_server, database, application]}
   tool:
   - {ToolKind: shell, Arguments: -i}
-  - Tool: [nc, socat, useradd, chattr, crontab, insmod]
+  - Tool: [nc, socat, useradd, adduser, usermod, passwd, chpasswd, chattr, crontab, insmod, setcap, pkexec, nsenter]
   - {Tool: [curl, wget], PipedTo: code}
   - {Tool: [curl, wget], OutputFolder: shared}
   - {Tool: [curl, wget], Tools: chmod}
-  - {Tool: chmod, Arguments|endswith: x, ArgumentFolder: shared}
+  - {Tool: chmod, Arguments|endswith: x, ArgumentFolder: [shared, web_root]}
   - {Tool: base64, Arguments: -d}
+  - Command|re: '-c (-- )?cd \S+; .*; echo; pwd; echo$'
+  # Whatever it is called, this code was not installed with the application.
+  foreign:
   - ProgramFolder: shared
-  - Command|re: '-c cd \S+; .*; echo; pwd; echo$'
+  - ProgramPath|re: '/(uploads?|uploadfiles?|attachments?|userfiles|images?|static)/|^/var/lib/(mysql|redis|php|nginx)/'
+  - {Tool|exists: true, Command|re: '^/\S*/(uploads?|uploadfiles?|attachments?|userfiles)/'}
+  - {Writer: [curl, wget, base64], ProgramFolder: writable}
+  among_pages: {ProgramFolder: web_root}
+  bundled: {ProgramPath|re: '^/(var|srv)/www/cgi-bin/|/(vendor|node_modules)/[^/]+/.*bin/|/\.?venv/bin/python[\d.]*$'}
   web_server: {Origin: [web_server, database]}
+  given_code:
+  - {Tool: [python, perl, ruby, lua, luajit], Arguments: [-c, -e]}
+  - {Tool: php, Arguments: -r}
+  - {Tool: [node, nodejs], Arguments: [-e, --eval]}
+  - {Tool: awk, Command|re: 'BEGIN ?\{ ?system ?\('}
+  - PipedTo: code
+  - {ToolKind: [shell, interpreter], Command|re: '^\S+( -[a-bd-uxE])*( -| -s| /dev/stdin| /dev/fd/\d+)?$'}
+  - {ToolFolder: shared}
+  - {Output|re: '\.(php\d?|phtml|jspx?)$', Tool: [echo, printf, tee, curl, wget]}
   explores:
-  - Tool: [w, who, last, netstat, ss, ifconfig, arp, groups]
+  - Tool: [w, who, last, lastlog, netstat, ss, ifconfig, arp, groups, getcap, nmap, telnet, tftp]
   - {Tool: uname, Arguments: -a, Tools: [sh, bash, dash]}
   - {Tool: sudo, Arguments: -l}
-  - {Tool: [python, perl, ruby], Arguments: [-c, -e]}
+  - {Tool: [find, ls], Arguments: [/, /home, /home/, /root, /root/]}
+  - {Tool: [gcc, cc], ArgumentFolder: shared}
+  - Command|re: '^(\S*/)?getent (passwd|shadow)$'
   application: {Origin: application}
   asks: [{Tool: whoami}, {Command|re: '^(\S*/)?id$'}, {Tool: cat, Arguments: [/etc/passwd, /etc/shadow]}]
-  condition: (server and tool) or (web_server and explores) or (application and asks)
+  condition: (server and (tool or foreign)) or (web_server and (given_code or explores or (among_pages and not bundled))) or (application and asks)
+---
+name: linux-base-service-step
+title: A background service ran a command with which intruders begin
+level: informational
+logsource: {product: linux, category: command}
+detection:
+  service: {Origin: service}
+  asks:
+  - Tool: whoami
+  - Command|re: '^(\S*/)?id$'
+  - {Tool: [cat, head, tail, more], Arguments: [/etc/passwd, /etc/shadow]}
+  - {Tool: sudo, Arguments: -l}
+  - {Tool: uname, Arguments: -a}
+  installs:
+  - {Tool: [curl, wget], Destination: address}
+  - {Tool: [curl, wget], Destination: outside, OutputFolder: shared}
+  - {Tool: [curl, wget], Destination: outside, PipedTo: code}
+  - ProgramFolder: [shared, web_root]
+  script: {fengsui.process.run_by: site_script}
+  condition: service and (asks or installs) and not script
+---
+name: linux-service-driven
+title: A background service ran several commands that are typical of an intruder
+title_zh: 后台服务连续执行了入侵者常用的命令
+description: >-
+  A service handed commands to a shell that ask who it is, list accounts, or fetch and run programs. It may be a web server under an
+  unusual account, or in a container.
+description_zh: 某个服务通过 Shell 查询自身身份、列出账号，或下载并运行程序。它可能是使用特殊账号或运行在容器中的 Web 服务。
+level: high
+proves: web_shell victim:suspicious
+tags: [attack.t1505.003, attack.t1190]
+correlation:
+  type: value_count
+  rules: [linux-base-service-step]
+  group-by: [fengsui.chain]
+  timespan: 30m
+  condition: {field: Tool, gte: 3}
 ---
 name: linux-terminal-spawned
 title: A script gave a shell a terminal
@@ -296,6 +398,7 @@ detection:
   spawned:
   - {Tool: python, Command|re: 'pty\W{0,2}\.spawn\(\W?\S*(ba|da)?sh\b'}
   - {Tool: script, Arguments: -c, Tools: [sh, bash], Command|contains: /dev/null}
+  - {Tool: expect, Command|re: 'spawn (/usr)?(/bin/)?(ba)?sh ?; ?interact'}
   condition: spawned
 ---
 name: linux-file-uploaded
@@ -307,22 +410,25 @@ advice: Find out which files went where, and whether that was approved. If not, 
 advice_zh: 查明传输的文件和去向，核实是否经过审批。如没有，封禁目的地址，隔离主机，并按数据泄露事件上报。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1048, attack.t1567]
 logsource: {product: linux, category: command}
 detection:
   sent:
   - {Tool: curl, Arguments|cased: -T}
-  - {Tool: curl, Arguments|re: '^-[Fd]=(\w+=)?@/(etc|root|home|tmp|var)/'}
-  - {Tool: wget, Arguments: --post-file}
+  - {Tool: curl, Arguments|re: '^-[Fd]=(\w+=)?@(/(etc|root|home|tmp|var|dev/shm)|~)/'}
+  - {Tool: wget, Arguments: [--post-file, --body-file]}
+  - {Tool: nc, Input|startswith: [/etc/, /root/, /home/, /tmp/, /var/], Destination: outside}
   - {Tool: rclone, Arguments: [copy, sync, move], Arguments|startswith: 'mega:'}
   - {Tool: &packers [tar, mysqldump, pg_dump, pg_dumpall], Output|startswith: /dev/tcp/}
-  - {Tools: *packers, Command|re: '\b(tar|mysqldump|pg_dump\w*) .*\| (\S*/)?(nc|ncat|socat) '}
   - {Tool: [xxd, base32, base64, od], PipedTo: [dig, nslookup, host]}
   - {Tool: [dig, nslookup, host], Tools: [xxd, base32], Command|re: '(\{\}|\$\w+)\.[\w-]+\.'}
-  inside: {Command|re: '[/ @]((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|localhost)|\.gov\.cn\b'}
-  inside_socket: {Output|re: '^/dev/tcp/(10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.'}
-  condition: sent and not inside and not inside_socket
+  inside: {Destination: inside}
+  outside: {Destination: outside}
+  piped: {Tools: *packers, Command|re: '\b(tar|mysqldump|pg_dump\w*) .*\| (\S*/)?(nc|ncat|socat) '}
+  piped_inside:
+    Command|re: '\| (\S*/)?(nc|ncat|socat) (-\w* (\d+ )?)*(\w+:)?((10\.\d+|127\.\d+|192\.168|172\.(1[6-9]|2\d|3[01]))\.\d+\.\d+|localhost|[\w.-]+\.gov\.cn)[ :]'
+  condition: (sent and (outside or not inside)) or (piped and not piped_inside)
 ---
 name: linux-data-destroyed
 title: A Linux command destroyed a disk or encrypted files in bulk
@@ -336,7 +442,7 @@ advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1485, attack.t1561, attack.t1486]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   destroyed:
   - {Tool: dd, Arguments: [if=/dev/zero, if=/dev/random, if=/dev/urandom], Output|re: &disk '^/dev/([shv]d[a-z]|xvd[a-z]|nvme\dn\d)$'}
@@ -345,9 +451,16 @@ detection:
   - {Tools: find, Tool: openssl, Arguments: enc}
   - {Tools: find, Tool: gpg, Arguments: [-c, --symmetric]}
   - Command|re: 'vm process list.*vm process kill|vm process kill.*vm process list'
-  - {Tool: [rm, shred], Arguments|re: '^/(boot|etc|home|usr|bin|lib|var/lib/mysql)(/\*?)?$'}
+  - {Tool: [rm, shred], Arguments|re: '^/(boot|etc|home|usr|s?bin|lib(64)?|var|usr/s?bin|var/lib/mysql|etc/(ssl|systemd|init\.d|pam\.d))(/\*?)?$'}
   - {Tool: rm, Arguments: --no-preserve-root}
-  - {Output: /proc/sysrq-trigger, Command|re: '^echo [bco]$'}
+  - {Output: /proc/sysrq-trigger, Command|re: '^(echo|printf) [bcoei]$'}
+  - {Tool: shred, Arguments|re: &system '^(/boot|/usr/s?bin|/s?bin|/etc/(systemd|init\.d)|(/usr)?/lib/systemd)/'}
+  - {Tool: dd, Arguments: [if=/dev/zero, if=/dev/random, if=/dev/urandom], Output|re: '^(/boot/(vmlinuz|initr|grub)|(/usr)?/s?bin/|/etc/(passwd|shadow|fstab)$)'}
+  - {Tool: cat, Arguments: [/dev/zero, /dev/urandom], Output|re: *disk}
+  - {Tools: find, Tool: [ccencrypt, mcrypt]}
+  # A wiper deletes the files itself.
+  - {EventID: [23, 26], TargetFilename|re: *system, Image|startswith: &stray [/tmp/, /var/tmp/, /dev/shm/, /home/]}
+  - {event.action: file-deleted, file.path|re: *system, process.executable|startswith: *stray}
   condition: destroyed
 ---
 name: linux-base-extension-added
@@ -357,7 +470,8 @@ logsource: {product: linux, category: file_write}
 detection:
   renamed: {AddedExtension|re: '^\.[A-Za-z][\w.@\[\]-]*$'}
   kept: {AddedExtension: [.bak, .old, .orig, .gz, .tmp, .done, .dpkg-*, .rpmsave, .ucf-*, .distrib]}
-  condition: renamed and not kept
+  stray: {fengsui.process.run_by: stray_code}
+  condition: renamed and (stray or not kept)
 ---
 name: linux-files-renamed
 title: One program gave many files a new extension
@@ -388,5 +502,5 @@ detection:
   - {Tool: [rm, shred], Arguments: -r, Arguments|re: '^(/[\w.-]+){0,2}/(backups?|bak)(/\*?)?$'}
   - {Tool: restic, Arguments|all: [forget, --unsafe-allow-remove-all]}
   - {Tool: zfs, Arguments|all: [destroy, '*@%']}
-  temporary: {ArgumentFolder: shared}
+  temporary: {Command|re: '^\S+( -\S+| (/var)?/tmp/\S+)+$'}
   condition: removed and not temporary

@@ -12,9 +12,10 @@ logsource: {product: linux, category: activity}
 detection:
   made: ['new user: name=*, UID=0,', "change user '*' UID from '*' to '0'"]
   command: {Tool: [useradd, usermod, adduser], Arguments: -u=0}
+  audited: ['type=ADD_USER *op=add*user id=0 ']
   listed: {fengsui.inventory.kind: account, user.id: 0}
   root: {user.name: root}
-  condition: made or command or (listed and not root)
+  condition: made or audited or command or (listed and not root)
 ---
 name: linux-admin-group
 title: A Linux account joined an administrators' group
@@ -28,7 +29,8 @@ logsource: {product: linux}
 detection:
   joined: {event.category: iam, group.name: [root, sudo, wheel, admin]}
   added: ["add '*' to group", 'added by * to group']
-  condition: joined and added
+  audited: ['op=add-user-to-group grp="wheel"', 'op=add-user-to-group grp="sudo"', 'op=add-user-to-group grp="root"']
+  condition: (joined and added) or audited
 ---
 name: linux-service-account-opened
 title: The account of a service was given a shell, or logged in
@@ -61,12 +63,12 @@ logsource: {product: linux, category: activity}
 detection:
   file: {Path: &files [/etc/passwd, /etc/shadow, /etc/sudoers]}
   command: {Activity: command}
-  routine: [{Tool: touch}, {Tool: [cp, mv, install], ArgumentFolder: protected, Command|re: '^\S+ (-\S+ )*/(etc|var/backups)/'}]
+  routine: [{Tool: touch}, {Tool: [cp, mv, install], ArgumentFolder: protected, Command|re: '^\S+ (-\S+ )*/(etc|var/backups)/(passwd|shadow|sudoers)[^/ ]* '}]
   edited: {Tool: sed}
   privileged: {Arguments|contains: [':0:0:', NOPASSWD, 'root::']}
   by_script: [{ProgramKind: [shell, interpreter]}, {ProgramFolder: writable}]
   managed: {Origin: [installer, management]}
-  opened: {Tool: chmod, Arguments: *files, Arguments|re: '^(0?[67][0-7][67]|[ao]\+r?w)$'}
+  opened: {Tool: chmod, Arguments: *files, Arguments|re: '^(0?[67][0-7][67]|[ugo]*[ao]\+r?wx?)$'}
   # The rule linux-sudoers-edited reports these.
   sudo_line: {Path: /etc/sudoers, Tool: [echo, printf, sed, tee, cat]}
   condition: (file and command and not routine and not sudo_line and (privileged or not edited)) or (file and not command and by_script and not managed) or opened
@@ -78,7 +80,7 @@ description: The line may let an account run commands as root. Scripts that set 
 description_zh: 写入的规则可能允许某个账号以 root 身份执行命令。初始化和加固脚本也会这样做。
 level: high
 proves: intrusion victim:suspicious
-routine: script
+routine: setting
 tags: [attack.t1548.003]
 logsource: {product: linux, category: command}
 detection:
@@ -95,15 +97,16 @@ description: The account can now become root without proving who uses it.
 description_zh: 该账号此后无需验证身份即可取得 root 权限。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1548.003]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
-  added: {Output|startswith: /etc/sudoers.d/}
+  added: {Path|startswith: /etc/sudoers.d/}
   unrestricted: {Command|contains: [NOPASSWD, '!authenticate', timestamp_timeout=-1]}
   piped: {Command|re: '(NOPASSWD|!authenticate|timestamp_timeout=-1).*tee .{0,20}/etc/sudoers\.d/'}
   doas: {Output: /etc/doas.conf, Command|contains: nopass}
-  condition: (added and unrestricted) or piped or doas
+  planted: [{Activity: file_write, ProgramFolder: shared}, {Origin: [web_server, database]}]
+  condition: (added and (unrestricted or planted)) or piped or doas
 ---
 name: linux-ssh-key-added
 title: A command added an SSH key
@@ -112,7 +115,7 @@ description: Whoever holds the private key can now log in without a password.
 description_zh: 持有对应私钥的人此后无需口令即可登录。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1098.004]
 logsource: {product: linux, category: activity}
 detection:
@@ -121,7 +124,9 @@ detection:
   - Tool: [echo, printf, curl, wget]
   - {Tool: tee, Tools: [echo, printf, curl, wget]}
   - {Tool: [cp, mv, cat], ArgumentFolder: shared}
-  - {Activity: file_write, Origin: [web_server, database, application]}
+  - Origin: [web_server, database, application]
+  - {Activity: file_write, ProgramFolder: writable}
+  - {Activity: file_write, fengsui.process.run_by: stray_code}
   - {Activity: file_write, Program: redis-server}
   redis: {Command|contains: dbfilename authorized_keys}
   condition: (file and source) or redis
@@ -180,10 +185,12 @@ detection:
   - {Tool: ln, Arguments|endswith: /sshd, Output|endswith: [/su, /chsh, /chfn]}
   - {Tool: [su, chsh, chfn], Arguments|contains: Port=}
   - Command|re: '(pam_exec\.so.*expose_authtok|sufficient pam_permit\.so).*/etc/pam\.d/'
-  - {Tool: [cp, mv], Output|endswith: /security/pam_unix.so}
+  - {Tool: [cp, mv, install, curl, wget, dd, cat], Output|endswith: /security/pam_unix.so}
   - {Tool: [cp, mv], ArgumentFolder: shared, Output|re: '^(/usr)?/s?bin/(sshd?|login|su|sudo|ps|ls|ss|netstat|top)$'}
   - {Output|startswith: /etc/pam.d/, Command|re: 'log_passwd|expose_authtok|auth\s+sufficient\s+pam_(permit|succeed_if)\.so'}
   - {Tool: mv, Command|re: '^\S+ (-\w+ )?(/usr)?/s?bin/(ps|ss|netstat|top|lsof|pstree) '}
+  - {Output|startswith: /etc/pam.d/, Command|re: '(required|optional|sufficient|pam_exec\.so( \w+)*) ((/var)?/tmp|/dev/shm|/home)/'}
+  - {Output|startswith: /etc/ssh/sshd_config, Command|re: '(AuthorizedKeys(File|Command)|ForceCommand) .*((/var)?/tmp|/dev/shm)/'}
   condition: changed
 ---
 name: linux-preload
@@ -200,14 +207,15 @@ detection:
   - Path: /etc/ld.so.preload
   - {Tool: chattr, Arguments: /etc/ld.so.preload, Arguments|startswith: +}
   - Command|re: 'LD_PRELOAD=.*(>>|tee -a) ?\S*(/etc/(profile|environment)|bashrc|_profile)'
-  - Command|re: '(^|env |export |sudo )LD_(PRELOAD|AUDIT)=((/var)?/tmp|/dev/shm)/'
+  - Command|re: '(^|env |export |sudo )LD_(PRELOAD|AUDIT)=((/var)?/tmp|/dev/shm|\.)/'
+  - {Path|startswith: /etc/ld.so.conf, Command|re: '^(echo|printf) ((/var)?/tmp|/dev/shm)\b'}
   # Monitoring agents stay there for as long as they are installed.
-  agent: {fengsui.inventory.text|endswith: [/libonion.so, /liboneagentproc.so, /libsnoopy.so]}
+  agent: {fengsui.inventory.text|re: '^/(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so$'}
   condition: written and not agent
 ---
 name: linux-kernel-module
-title: A kernel module was loaded from a temporary folder, or is a known rootkit
-title_zh: 加载了临时目录中的内核模块或已知的 rootkit
+title: A kernel module was loaded from a temporary or personal folder, or is a known rootkit
+title_zh: 加载了临时目录、个人目录中的内核模块或已知的 rootkit
 description: Code in the kernel can hide files, processes and connections from every tool on the machine.
 description_zh: 内核中的代码可以对本机所有工具隐藏文件、进程和网络连接。
 level: high
@@ -216,16 +224,19 @@ tags: [attack.t1547.006, attack.t1014]
 logsource: {product: linux, category: activity}
 detection:
   loaded:
-  - {Tool: insmod, ArgumentFolder: shared}
+  - {Tool: insmod, ArgumentFolder: writable}
   - {Tool: insmod, Arguments|re: '/\.[^./]'}
   - {Tool: insmod, process.working_directory|startswith: [/tmp, /var/tmp, /dev/shm]}
   - {Tool: modprobe, Arguments: [-d, --dirname], ArgumentFolder: shared}
+  - {Tool: insmod, Arguments|re: '^[^/$].*\.ko$', process.working_directory|startswith: /home/}
+  - {Tool: [insmod, modprobe], Arguments|contains: [diamorphine, reptile, adore-ng, suterusu, kovid, rootkit]}
+  - {auditd.data.syscall: [init_module, finit_module], process.executable|startswith: [/tmp/, /var/tmp/, /dev/shm/, /home/]}
   rootkit: ['diamorphine: loading out-of-tree', 'reptile: loading out-of-tree', 'reptile_module: loading out-of-tree', 'adore_ng: loading out-of-tree']
   condition: loaded or rootkit
 ---
 name: linux-setuid-shell
-title: A shell or interpreter was made setuid
-title_zh: Shell 或解释器被设置 SUID 权限
+title: A shell, an interpreter or a user's file was made setuid
+title_zh: Shell、解释器或用户的文件被设置 SUID 权限
 description: Any user can now become root with it.
 description_zh: 任何用户此后都能用它取得 root 权限。
 level: high
@@ -234,10 +245,14 @@ tags: [attack.t1548.001]
 logsource: {product: linux, category: command}
 detection:
   setuid:
-  - {Tool: chmod, Arguments|re: '^([ua]*\+r?w?x?s|0?[467][0-7]{3})$'}
+  - {Tool: chmod, Arguments|re: '^((\S+,)?(g?[ua][go]*)?[+=][rwx]*s[rwx]*(,\S+)?|0?[467][0-7]{3})$'}
   - {Tool: install, Arguments|re: '^-m=(=xs|0?[46][0-7]{3})$'}
-  file: [{ArgumentFolder: shared}, {Arguments|re: '/((ba|da|z)?sh|find|vim?|env|awk|perl|python[0-9.]*)$'}]
-  condition: setuid and file
+  file:
+  - ArgumentFolder: writable
+  - Arguments|re: '/((ba|da|z|k)?sh|busybox|find|vim?|vim\.\w+|nano|less|more|env|[gm]?awk|sed|cp|dd|tee|tar|nmap|gdb|node|(perl|python|php|ruby)[0-9.]*|\.\w+)$'
+  own_file: {Command|re: ' (\./)?\w[\w.-]*$', process.working_directory|startswith: [/tmp, /var/tmp, /dev/shm, /home/]}
+  package: {Origin: installer}
+  condition: setuid and (file or (own_file and not package))
 ---
 name: linux-cron-from-temp
 title: A scheduled job runs a hidden program in a temporary folder
@@ -269,15 +284,18 @@ detection:
   payload:
     Command|contains: [crontab, /etc/cron, /var/spool/cron]
     Command|re:
-    - '(\* \*|@reboot|@hourly|@daily) (root )?((/bin/)?(ba)?sh |nohup )?((/var)?/tmp/|/dev/shm/)'
+    - '(\* \*|@reboot|@hourly|@daily) (root )?((/usr)?(/bin/)?((ba)?sh|python3?|perl) |nohup )?((/var)?/tmp/|/dev/shm/)'
     - '(\* \*|@reboot|@hourly|@daily) .*((curl|wget) .*\| ?(ba)?sh\b|/dev/tcp/|base64 -d)'
+  job:
+  - {Path|re: '^/etc/cron\.(hourly|daily|weekly|monthly)/', Command|re: &stray '^(echo|printf) (\S*sh )?((/var)?/tmp|/dev/shm)/'}
+  - {PipedTo: [at, batch], Command|re: *stray}
   copied:
   - {Tool: [curl, wget], Path|startswith: &tables [/etc/cron, /var/spool/cron]}
   - {Path|startswith: *tables, Origin: [web_server, database]}
-  - {Activity: file_write, Path|startswith: *tables, ProgramFolder: shared}
+  - {Activity: file_write, Path|startswith: *tables, ProgramFolder: writable}
   - {Activity: file_write, Path|startswith: *tables, Program: [redis-server, mysqld, postgres, httpd, apache2, nginx, 'php-fpm*']}
   - Command|contains: config set dir /var/spool/cron
-  condition: payload or copied
+  condition: payload or job or copied
 ---
 name: linux-startup-planted
 title: A service, boot script or shell profile was made to run a download or a temporary file
@@ -301,7 +319,9 @@ detection:
   - {Tool: systemd-run, Arguments|startswith: --on-, Command|contains: [' /tmp/', ' /var/tmp/', ' /dev/shm/']}
   - {Path|startswith: &places [/etc/systemd/system/, /etc/rc.local, /etc/rc.d/, /etc/init.d/, /etc/profile, /etc/udev/rules.d/,
       /etc/update-motd.d/, /etc/apt/apt.conf.d/, /etc/pam.d/, /usr/lib/systemd/, /lib/systemd/], Origin: [web_server, database]}
-  - {Activity: file_write, Path|startswith: *places, ProgramFolder: shared}
+  - {Activity: file_write, Path|startswith: *places, ProgramFolder: writable}
+  - {Path|re: &personal '/\.(bashrc|bash_profile|profile|zshrc|ssh/rc)$|/\.config/(autostart|systemd)/', Origin: [web_server, database]}
+  - {Activity: file_write, Path|re: *personal, ProgramPath|re: '^/dev/shm/|^(/var)?/tmp/(.*/)?\.'}
   - {Tool: at, ArgumentFolder: shared}
   condition: (written and payload) or unit
 ---
@@ -320,7 +340,7 @@ detection:
   written:
     Path|startswith: [/etc/systemd/system/, /etc/cron, /etc/rc.local, /etc/rc.d/, /etc/init.d/, /etc/profile.d/, /etc/pam.d/,
       /etc/modules-load.d/, /var/spool/cron]
-  routine: [{Tool: [touch, ln, install]}, {Origin: [installer, management]}, {Program: [systemctl, systemd]}]
+  routine: [{Tool: touch}, {Origin: [installer, management]}, {Program: [systemctl, systemd], ProgramFolder: protected}]
   condition: written and not routine
 ---
 name: linux-web-shell-written
@@ -346,18 +366,24 @@ name: linux-trusted-file-written
 title: A file that logins or interpreters load was written by hand
 title_zh: 登录或解释器会加载的文件被手工写入
 description: >-
-  Only packages should write modules of PAM, the rules of doas and the start-up hooks of Python. A planted one runs with the rights
+  Only packages should write modules of PAM and the kernel, the rules of doas and the start-up hooks of Python. A planted one runs with the rights
   of others.
-description_zh: PAM 模块、doas 的规则和 Python 的启动钩子本应只由软件包写入。被植入的文件会以他人的权限运行。
+description_zh: PAM 模块、内核模块、doas 的规则和 Python 的启动钩子本应只由软件包写入。被植入的文件会以他人的权限运行。
 level: medium
 proves: intrusion victim:suspicious
+routine: script
 tags: [attack.t1556.003, attack.t1546]
-logsource: {product: linux, category: file_write}
+logsource: {product: linux, category: activity}
 detection:
   file:
   - Path|re: '/security/pam_\w+\.so$|-packages/([^/]+\.pth|(site|user)customize\.py)$'
   - Path: /etc/doas.conf
-  by_hand: [{ProgramKind: shell}, {Program: [cp, mv, tee, curl, wget, dd]}, {ProgramFolder: writable}]
+  - Path|re: '^(/usr)?/lib/modules/[^/]+/kernel/.*\.ko$|^(/usr)?/(etc|lib)/systemd/system-generators/'
+  by_hand:
+  - {Activity: file_write, ProgramKind: shell}
+  - {Activity: file_write, ProgramFolder: writable}
+  - Program: &writers [cp, mv, tee, curl, wget, dd, echo, printf, cat, touch, vi, vim, 'vim.*', nano]
+  - Tool: *writers
   managed: {Origin: [installer, management]}
   condition: file and by_hand and not managed
 ---
@@ -369,11 +395,12 @@ description_zh: 通过上传或漏洞植入网页后门时会出现这种情况�
 level: medium
 proves: web_shell victim:suspicious
 tags: [attack.t1505.003]
-logsource: {product: linux, category: file_write}
+logsource: {product: linux, category: activity}
 detection:
   server: [{ProgramKind: [web_server, database, application]}, {Origin: [web_server, database]}]
   page: {Path|re: '(/webapps/ROOT|/(uploads?|attach\w*|images|static)(/[^/]+)*|/www/html)/[^/]+\.(php\d?|phtml|jspx?)$'}
-  index: {Path|endswith: [/index.php, /index.jsp]}
+  # Applications put an empty index into each new folder. A command that writes one is no part of that.
+  index: {Path|endswith: [/index.php, /index.jsp], Activity: file_write, ProgramKind: [web_server, application]}
   condition: server and page and not index
 ---
 name: linux-ssh-server-opened

@@ -14,7 +14,9 @@ logsource: {product: linux}
 detection:
   complaint: ['The value for the SHELL variable was not found', 'The value for environment variable XAUTHORITY contains']
   program: [pkexec]
-  condition: complaint and program
+  # The exploit makes a folder of this name, which the audit log shows as a path.
+  folder: {file.path|contains: GCONV_PATH=.}
+  condition: (complaint and program) or folder
 ---
 name: linux-sudo-exploit
 title: A flaw of sudo was tried
@@ -44,7 +46,7 @@ tags: [attack.t1548.003, attack.t1548.001]
 logsource: {product: linux, category: command}
 detection:
   escape:
-  - {Tool: find, Command|re: '-exec (/usr)?(/bin/)?(ba|da)?sh( -p)? ;'}
+  - {Tool: find, Command|re: '-exec (/usr)?(/bin/)?(ba|da|z)?sh( -[ip])* ;'}
   - {Tool: tar, Arguments|re: '^--checkpoint-action=exec=(/bin/)?(ba)?sh\b'}
   - {Tool: vim, Arguments|re: '^:(!|shell)', Command|re: ':(! ?(/bin/)?(ba)?sh\b|shell)'}
   - {Tool: nmap, Arguments: --interactive}
@@ -52,7 +54,7 @@ detection:
   - {Tool: [ssh, scp], Command|re: 'ProxyCommand=; ?(ba)?sh '}
   - {ToolKind: interpreter, Command|re: 'setuid\(0\).*(system|exec|spawn)'}
   # Any program that can run code gives a shell in this way.
-  spawns: {Tool|exists: true, Command|re: '\b(system|exec\w*|spawn\w*|popen|execute)[ (]+(/usr)?(/bin/)?(ba|da)?sh( -[ip])?\)'}
+  spawns: {Tool|exists: true, Command|re: '\b(system|exec\w*|spawn\w*|popen|execute|passthru|shell_exec|term)[ (\[]+(/usr)?(/bin/)?(ba|da|z)?sh( -[ip])?(\]?\)|, ?(\{|(ba)?sh\b)|;?$)'}
   awk: {Tool: awk}
   under_sudo: [{ParentProgram: sudo}, {Tools: sudo}, {user.target.name: root}]
   bare_shell: {ProgramKind: shell, Command|re: '^\S+( -c \S*sh)?( -[ipl])?$', fengsui.process.ancestors: sudo}
@@ -62,7 +64,15 @@ detection:
     Tool: [apt, apt-get, busybox, c89, c99, gcc, composer, cpulimit, csvtool, emacs, gdb, gem, make, mysql, sqlite3, node, octave, 'octave-*',
       openvpn, puppet, rpm, rsync, git, expect, lua, ltrace, strace, taskset, ionice, flock, tcpdump, watch, xargs, zip, sed, man, pip, tmux]
     Command|re: '(Invoke::=|-wrapper |--up |--eval[ =]|-e |-ex |-f |-c |call |exec |[!(,]|\.shell |x:\s*-) ?(/usr)?/bin/(ba|da)?sh\b'
-  condition: escape or (spawns and (awk or under_sudo)) or (helper and under_sudo) or (bare_shell and viewer)
+  builtin:
+  - {Tool: [gdb, mysql, psql, sqlite3, ed, ftp], Command|re: '(!|\.shell|\.system| shell) ?(ba|da)?sh\b( -ex.*)?$'}
+  - {Tool: busybox, Command|re: '^\S+ a?sh$'}
+  - {Tool: puppet, Command|re: 'exec ?\{ ?(/usr)?/bin/(ba|da)?sh\b'}
+  - {Tool: make, Arguments: --eval, Command|re: '/bin/(ba|da)?sh\b'}
+  - {Tool: cpulimit, Command|re: ' (\S*/)?(ba|da)?sh( -p)?$'}
+  # These are meant to start a shell.
+  launcher: [{ToolKind: shell}, {Tool: [sudo, su, exec, env, docker, podman, kubectl, lxc, ssh, find]}]
+  condition: escape or (spawns and not launcher and (awk or under_sudo)) or ((helper or builtin) and under_sudo) or (bare_shell and viewer)
 ---
 name: linux-became-root
 title: A Linux process became root without sudo or su
@@ -99,9 +109,9 @@ detection:
   granted:
   - {Tool: setcap, Arguments|contains: cap_setuid}
   - Tool: setcap
-    Arguments|re|i: 'cap_(sys_(admin|ptrace)|dac_\w+|chown|fowner)|^=ep'
-    Command|re: ' (/tmp/\S+|\S*/(python|perl|ruby|php|node|vim?|tar|gdb|(ba)?sh)[0-9.]*)$'
-  packaged: {Arguments|endswith: [/newuidmap, /suexec, /snap-confine], ArgumentFolder: protected}
+    Arguments|re|i: 'cap_(sys_(admin|ptrace|module)|setgid|setfcap|dac_\w+|chown|fowner)|^=ep'
+    Command|re: ' (((/var)?/tmp|/dev/shm|/home)/\S+|\S*/(python|perl|ruby|php|node|vim?|tar|gdb|(ba)?sh)[0-9.]*)$'
+  packaged: {Command|re: '^\S+ (-q )?\S+ /usr(/[\w-]+)+/(newuidmap|suexec|snap-confine)$'}
   condition: granted and not packaged
 ---
 name: linux-privilege-search
@@ -117,10 +127,11 @@ tags: [attack.t1083, attack.t1548.001]
 logsource: {product: linux, category: command}
 detection:
   search:
-  - {Tool: find, Arguments: /, Arguments|re: '^[-/+]?(0?[46]000|u[=+]s)$', Command|contains: ' -perm '}
+  - {Tool: find, Arguments: [/, /usr, /usr/bin, /bin], Arguments|re: '^[-/+]?(0?[246]000|[ug][=+]s)$', Command|contains: ' -perm '}
   - {Tool: getcap, Arguments|all: [-r, /]}
   audit: [{user.id: '0'}, {user.name: root}, {User: root}]
-  condition: search and not audit
+  untrusted: [{Origin: [web_server, database]}, {fengsui.process.run_by: stray_code}]
+  condition: search and (untrusted or not audit)
 ---
 name: linux-defense-searched
 title: A server or a stray program looked for security software
@@ -148,7 +159,8 @@ detection:
   - {Program: [sudo, crontab], Arguments: -l}
   - {Program: cat, Arguments: [/etc/passwd, /etc/group, /etc/sudoers]}
   root: [{user.id: '0'}, {user.name: root}, {Origin: [installer, management, scheduler]}]
-  condition: asked and not root
+  untrusted: [{Origin: [web_server, database]}, {ParentFolder: shared}]
+  condition: asked and (untrusted or not root)
 ---
 name: linux-survey-burst
 title: A Linux account surveyed its machine within a minute
@@ -186,6 +198,7 @@ detection:
   - {Path: /proc/sys/kernel/core_pattern, Command|re: '\|(/tmp|/var/tmp|/dev/shm|/var/lib/(docker|containerd)|\$)'}
   - {Tool: chroot, Arguments|startswith: /proc/1/root}
   - {Tool: curl, Arguments|contains|all: [docker.sock, containers/create]}
+  - {Tool: [docker, podman], Arguments: run, Arguments|re: '^type=bind,(source|src)=/,', Command|re: '\b(chroot|(ba)?sh)\b'}
   - {Tool: lxc, Arguments|all: [device, add, source=/]}
   # The host's files are mounted below a folder of the container.
   - Path|re: '^/(host\w*|mnt|rootfs|proc/1/root)(/[\w-]+)?/(etc/cron|var/spool/cron|root/\.ssh/)'
@@ -203,14 +216,17 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003.008]
 logsource: {product: linux, category: command}
 detection:
-  file: [{Arguments: &shadow [/etc/shadow, /etc/shadow-, '@/etc/shadow', if=/etc/shadow]}, {Input: *shadow}]
+  file: [{Arguments: &shadow [/etc/shadow, /etc/shadow-, '*@/etc/shadow', if=/etc/shadow, 'file:///etc/shadow',
+    /var/backups/shadow.bak]}, {Input: *shadow}]
   reader:
-  - Tool: [cat, tac, head, tail, more, less, strings, base64, xxd, od, scp, unshadow, curl, nc, dd, nl, sort, cut]
-  - {Tool: [cp, tar, zip], ArgumentFolder: [shared, web_root]}
+  - Tool: [cat, tac, head, tail, more, less, strings, base64, xxd, od, scp, unshadow, curl, nc, dd, nl, sort, cut, base32, hexdump, rev,
+      paste, uniq, wget, john]
+  - {Tool: [cp, tar, zip, 7z, rsync, install], ArgumentFolder: [shared, web_root]}
   # A check for empty or locked passwords shows no hash.
   - {Tool: grep, SearchPattern|re: '^\^?[\w.]*:?$|\$[0-9y]'}
   counted: {Tool: grep, Arguments: [-c, -q]}
-  condition: file and reader and not counted
+  inline: {ToolKind: interpreter, Command|re: '\b(open|read\w*|file_get_contents)\(/etc/shadow\b'}
+  condition: (file and reader and not counted) or inline
 ---
 name: linux-secrets-searched
 title: Private keys or saved passwords were read or searched for
@@ -226,17 +242,42 @@ logsource: {product: linux, category: command}
 detection:
   read:
     Tool: [cat, base64, xxd, strings, tar, zip]
-    Arguments|re: '(\.ssh/id_(rsa|dsa|ecdsa|ed25519|\*)|\.aws/credentials|\.(aliyun|docker)/config\.json|\.git-credentials|/serviceaccount/token|/\*/\.bash_history)$'
-  probe: {Arguments|endswith: /serviceaccount/token, Tools: curl}
+    Arguments|re: '(\.ssh/id_(rsa|dsa|ecdsa|ed25519|\*)|\.aws/credentials|\.(aliyun|docker)/config\.json|\.git-credentials|/logins\.json|/key4\.db|/serviceaccount/token|/\*/\.bash_history)$'
+  probe: {Command|re: '^\S+ \S+/serviceaccount/token$', Tools: curl}
+  located:
+    Tool: find
+    Arguments: &everywhere [/, /home, /home/, /root, /root/, '/home/\*']
+    Arguments|contains: [id_rsa, id_dsa, id_ecdsa, id_ed25519, credentials, .bash_history, .pgpass, .netrc, accessTokens.json, .kdbx,
+      .kube/config, .gnupg, wallet.dat]
+  # Compliance checks run as root, and only list the files. The rule linux-secrets-located reports those.
+  root: [{user.id: '0'}, {user.name: root}, {User: root}, {fengsui.process.run_by: site_script}]
+  taken: [{Command|re: '-exec(dir)? (\S*/)?(cat|cp|tar|zip|base64|scp|rsync|curl|head) '}, {PipedTo: [cat, cp, tar, zip, cpio]}]
+  untrusted: [{Origin: [web_server, database, application]}, {fengsui.process.run_by: stray_code}]
   searched:
-  - {Tool: find, Arguments: &everywhere [/, /home, /home/, /root, /root/], Arguments|contains: [id_rsa, id_dsa, .git-credentials, .bash_history, .pgpass, .netrc, .aws/credentials, accessTokens.json,
-      .kdbx, .kube/config]}
   - {Tool: grep, Arguments|all: [-r], Arguments: *everywhere, SearchPattern|contains: [passw, private key]}
   - {Tool: grep, Tools: find, SearchPattern|contains: ['pwd*passw', 'passw*pwd']}
   - {Tool: [curl, wget], Arguments|re: '/meta-data/[ric]am/security-credentials'}
   - {Tool: [tar, zip, 7z, cp], Arguments|re: '/\.(ssh|gnupg|kube|aws|mozilla)/?$', ArgumentFolder: shared}
   - Command|re: '(env|export) SSH_AUTH_SOCK=/tmp/ssh-\w+/agent\.\d+'
-  condition: (read and not probe) or searched
+  condition: (read and (untrusted or not probe)) or searched or (located and (taken or untrusted or not root))
+---
+name: linux-secrets-located
+title: Files of keys or saved passwords were listed
+title_zh: 存放私钥或口令的文件被列出
+description: The command looks for such files by name. Compliance checks do this, and so do intruders before they read them.
+description_zh: 命令按文件名查找这类文件。基线检查会这样做，入侵者在读取之前也会这样做。
+level: low
+proves: none
+tags: [attack.t1083]
+logsource: {product: linux, category: command}
+detection:
+  located:
+    Tool: find
+    Arguments: [/, /home, /home/, /root, /root/, '/home/\*']
+    Arguments|contains: [id_rsa, id_dsa, id_ecdsa, id_ed25519, credentials, .bash_history, .pgpass, .netrc, accessTokens.json, .kdbx,
+      .kube/config, .gnupg, wallet.dat]
+  root: [{user.id: '0'}, {user.name: root}, {User: root}, {fengsui.process.run_by: site_script}]
+  condition: located and root
 ---
 name: linux-passwords-captured
 title: Passwords were taken from a login process
@@ -251,8 +292,8 @@ detection:
   traced: {Tool: strace, Arguments|contains: read, Tools: [pidof, pgrep, grep], Command|contains: sshd}
   dumped: {Tool: [gcore, gdb], Tools: [pidof, pgrep], Command|contains: [sshd, gnome-keyring, gdm, sssd]}
   aliased: {Command|re: 'alias (ssh|su|sudo)=.{0,10}strace '}
-  tool: {Tool|startswith: [mimipenguin, lazagne]}
-  memory: {Tool: [dd, strings, cat], Command|re: '(if=| )/proc/\d+/mem\b'}
+  tool: {Tool|startswith: [mimipenguin, lazagne, 3snake, swap_digger]}
+  memory: {Tool: [dd, strings, cat, grep, xxd, hexdump, cp], Command|re: '(if=| )/proc/\d+/mem\b'}
   secrets: {Tool: [tdbdump, ldbsearch, strings], Arguments|contains: [/var/lib/sss/secrets/, /var/lib/sss/db/cache_, /secrets.tdb]}
   condition: traced or dumped or aliased or tool or memory or secrets
 ---
@@ -271,7 +312,8 @@ detection:
   - {Tool: import, Arguments: -window}
   - {Tool: [xclip, xsel], Arguments: -o}
   - {Tool: xinput, Arguments: [test, test-xi2]}
-  unattended: [{Origin: [scheduler, web_server, database]}, {ParentFolder: shared}, {ArgumentFolder: shared, Command|contains: /.}]
+  unattended: [{Origin: [scheduler, web_server, database]}, {ParentFolder: shared}, {fengsui.session.kind: ssh, Tool: [xinput, logkeys, xwd]},
+    {ArgumentFolder: shared, Command|contains: /.}]
   condition: watched and unattended
 ---
 name: linux-sudo-refused

@@ -29,9 +29,11 @@ tags: [attack.t1505.003]
 logsource: {category: webserver}
 detection:
   script: {cs-method: POST, sc-status: 200, cs-uri-stem|re|i: '/(uploads|uploadfiles?|upfiles?|attachments?|userfiles|images?|img)/(\S*/)?[^/]+\.(php\d?|phtml|jspx?|aspx?|ashx)$'}
+  # An intruder chooses the name of his file, so a handler's name counts only outside the folders that receive files.
   handler: {cs-uri-stem|re|i: '(upload|index|save|list|delete|controller)[^/]*$'}
+  storage: {cs-uri-stem|re|i: '/(uploads|userfiles)/|/\d{4,}[/_-]|\.(jpe?g|png|gif)\.'}
   logged: {fengsui.logsource.category: webserver}
-  condition: script and logged and not handler
+  condition: script and logged and (storage or not handler)
 ---
 name: web-log-scanner
 title: A vulnerability scanner visited a web server
