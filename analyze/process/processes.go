@@ -34,7 +34,6 @@ type process struct {
 	privilege    privilege
 	hasStart     bool
 	runner       runner
-	pace         pace
 }
 
 // privilege says whether a Linux process runs as root.
@@ -150,7 +149,7 @@ func (s *shard) startProcess(r *record, sess *session, e *event.Event) *process 
 		p.chains = previous.chains
 	}
 	s.inherit(r, p, parent, sess)
-	p.runner = findRunner(r, p, parent, isSame && previous.hasStart)
+	p.runner = findRunner(r, p, parent)
 	// A Linux process that runs a new program keeps its ID.
 	if isSame && !r.isWindows && previous.executable != "" && previous.executable != p.executable {
 		launcher = previous

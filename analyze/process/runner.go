@@ -2,22 +2,15 @@ package process
 
 import (
 	"strings"
-	"time"
 
 	"fengsui/analyze/program"
 )
 
 // These are the values of event.ProcessRunBy.
 const (
-	RunByScript    = "script"
-	RunByStrayCode = "stray_code" // a program in a folder that users can write to, or a script where malware is dropped
-)
-
-// Logs often lack the start of a script. A shell is also taken to run one once it has started minQuickStarts programs in
-// a row, each within maxScriptPause of the one before.
-const (
-	minQuickStarts = 3
-	maxScriptPause = 3 * time.Second
+	RunBySiteScript = "site_script" // see program.IsSiteScript
+	RunByScript     = "script"
+	RunByStrayCode  = "stray_code" // a program in a folder that users can write to, or a script where malware is dropped
 )
 
 // runner says what runs a process. A greater value overrides a lesser one.
@@ -25,30 +18,17 @@ type runner uint8
 
 const (
 	unknownRunner runner = iota
+	siteScriptRunner
 	scriptRunner
 	strayRunner
 )
 
-func (r runner) String() string { return [...]string{"", RunByScript, RunByStrayCode}[r] }
-
-// pace describes how quickly a process starts others.
-type pace struct {
-	lastStart   uint32 // in seconds; only differences are used
-	quickStarts uint8
+func (r runner) String() string {
+	return [...]string{"", RunBySiteScript, RunByScript, RunByStrayCode}[r]
 }
 
-func (p *pace) addStart(at int64) {
-	seconds := uint32(at / int64(time.Second))
-	if pause := time.Duration(int32(seconds-p.lastStart)) * time.Second; pause.Abs() > maxScriptPause {
-		p.quickStarts = 0
-	}
-	p.lastStart = seconds
-	p.quickStarts = min(p.quickStarts+1, minQuickStarts+1)
-}
-
-// findRunner returns what runs the process p that a record starts. parent may be nil. isRepeat is set if the start has
-// been counted already, as when two logs report it.
-func findRunner(r *record, p, parent *process, isRepeat bool) runner {
+// findRunner returns what runs the process p that a record starts. parent may be nil.
+func findRunner(r *record, p, parent *process) runner {
 	found := runnerOfCommand(p.kind, &r.self, r.isWindows)
 	if parent == nil {
 		return found
@@ -59,15 +39,8 @@ func findRunner(r *record, p, parent *process, isRepeat bool) runner {
 		return found
 	}
 	inherited := max(parent.runner, runnerOfCommand(parent.kind, &r.parent, r.isWindows))
-	if parent.kind == program.Shell || isUnnamed {
-		// Implants in PowerShell are as quick as scripts, and PowerShell logs its scripts itself.
-		if !isRepeat && (!r.isWindows || isUnnamed || program.Describe(parent.executable).Name == "cmd") {
-			parent.pace.addStart(r.time)
-		}
-		if parent.pace.quickStarts > minQuickStarts {
-			inherited = max(inherited, scriptRunner)
-		}
-	} else if inherited == scriptRunner && program.Describe(parent.executable).Folder != program.System {
+	isApplication := parent.kind != program.Shell && !isUnnamed && program.Describe(parent.executable).Folder != program.System
+	if isApplication && inherited != strayRunner {
 		return found // what an application does is not the work of the script that has started it
 	}
 	return max(found, inherited)
@@ -89,6 +62,8 @@ func runnerOfCommand(kind program.Kind, id *identity, isWindows bool) runner {
 		return unknownRunner
 	case program.IsStrayScript(path):
 		return strayRunner
+	case program.IsSiteScript(path):
+		return siteScriptRunner
 	}
 	return scriptRunner
 }

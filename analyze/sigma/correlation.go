@@ -70,7 +70,7 @@ func (s *Set) resolveCorrelations() []*rule.Error {
 func (s *Set) linkInputs(r *Rule) string {
 	// Despite its name, Window holds all correlation settings of a rule, and is nil for an ordinary rule. Correlates is
 	// set if the rule combines other rules.
-	if r.Window == nil {
+	if r.Window == nil || r.Window.Sum != "" {
 		return ""
 	}
 	if !r.Correlates { // the legacy "| count()" syntax: the rule counts its own hits
@@ -88,6 +88,8 @@ func (s *Set) linkInputs(r *Rule) string {
 		switch {
 		case i < 0:
 			return fmt.Sprintf("correlation: no rule of this set has the id or name %q", name)
+		case s.rules[i].Window != nil && s.rules[i].Window.Sum != "":
+			return fmt.Sprintf("correlation: rule %q adds up findings, and cannot be correlated further", name)
 		// TriggerCount is 0 if no number of hits makes the named rule fire at once. Its result is then known only when
 		// its time window ends, which is too late to feed another correlation.
 		case s.rules[i].Window != nil && s.rules[i].Window.TriggerCount() == 0:

@@ -23,6 +23,10 @@ type Finding struct {
 	// IsRoutine is set for routine administration, which is of level low whatever the rule's level.
 	IsRoutine     bool
 	commandDigest string // see alert.LabelCommandDigest
+
+	isInScriptFile  bool
+	isLikelyRun     bool // it stands in a branch, but in code that is written to be run once
+	isLeftOutOfSums bool
 }
 
 // Counter holds the state of a rule set's correlations, the rules that count the matches of other rules within a time
@@ -52,7 +56,11 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 		// of its own and only feeds correlations. A rule with a Window is a correlation.
 		matched := ev.m.rules[r]
 		if !matched.Silent && matched.Window == nil {
-			found(ev.NewFinding(matched, e))
+			f := ev.NewFinding(matched, e)
+			found(f)
+			if matched.AddsUp() {
+				c.addUp(&f, found)
+			}
 		}
 		// Count the current event (ev.e) in the correlations that this rule feeds.
 		if inputs := ev.m.inputs[r]; len(inputs) > 0 {

@@ -142,7 +142,7 @@ func (f *Finding) Level() string {
 
 // usualLevel returns the level of the finding's rule, or the next lower one if the code that has matched was only loaded.
 func (f *Finding) usualLevel() string {
-	if f.Execution == activity.Loaded {
+	if f.Execution == activity.Loaded && !f.isLikelyRun {
 		return cmp.Or(lowerLevels[f.Rule.Level], f.Rule.Level)
 	}
 	return f.Rule.Level

@@ -17,70 +17,122 @@ import (
 	"fengsui/internal/lazyregexp"
 )
 
-const (
-	// minScriptLines is the length from which PowerShell code without a file is taken for a script.
-	minScriptLines = 4
-	// commandDigestBytes is enough to tell commands apart.
-	commandDigestBytes = 6
-)
+// commandDigestBytes is enough to tell commands apart.
+const commandDigestBytes = 6
 
-// evaluateRoutine decides whether a finding is routine administration, and whether it may be part of a roll-out. The rule
-// says in which situations administrators act so, and the event must show nothing odd. a may be nil.
+// evaluateRoutine decides whether a finding is routine administration, how it adds up with others, and whether it may be
+// part of a roll-out. The rule says in which situations administrators act so, and the event must show nothing odd. a may
+// be nil.
 func (f *Finding) evaluateRoutine(a *activity.Activity) {
-	if f.Rule.Level == "informational" || f.Rule.Level == "critical" {
+	if f.Rule.Level == "informational" {
 		return
 	}
-	s := situation{event: f.Event, activity: cmp.Or(a, &activity.Activity{})}
-	s.origin = cmp.Or(s.activity.Origin, program.Kind(s.event.Text(event.ProcessOrigin)))
-	if f.Rule.Routine == 0 && s.origin != program.Management {
+	s := newSituation(f.Event, a)
+	hasOddActor := s.hasOddActor()
+	isLoaded := s.activity.Execution == activity.Loaded
+	isManaged := s.source == fromManagement && !hasOddActor
+	f.isInScriptFile = s.source != fromUnknown && !hasOddActor
+	// Tools and modules offer many branches, of which few are taken. A command line and a dropped script have one purpose.
+	f.isLikelyRun = isLoaded && s.activity.IsConditional && !isManaged && (hasOddActor || s.event.Find(event.ProcessCommandLine) != nil)
+	f.isLeftOutOfSums = isManaged || s.isOnlyOffered() && !f.isLikelyRun
+	if f.Rule.Level == "critical" || f.Rule.Routine == 0 && s.origin != program.Management {
 		return
 	}
-	if script := s.activity.Script; script != nil {
-		s.text = cmp.Or(script.LoadedText, script.Text)
-	}
-	if s.hasOddActor() || s.hasOddAddress() {
+	if hasOddActor || s.hasOddAddress() || s.namesStrayCode() {
 		return
 	}
-	isRemote := s.origin == program.RemoteExecution && s.activity.Execution != activity.Loaded
+	isRemote := s.origin == program.RemoteExecution && !isLoaded
 	isDisguised := s.activity.Disguises&(cmdline.Encoded|cmdline.Caret|cmdline.Renamed) != 0
 	f.IsRoutine = !isRemote && !isDisguised && s.isAmong(f.Rule.Routine)
 	// A worm also runs code from the web on many hosts.
-	isLoader := f.Rule.Routine&rule.RoutineFromVendor != 0 && !f.IsRoutine && (isRemote || !s.fetchesOnlyFrom(isInside))
+	isLoader := f.Rule.Routine&rule.RoutineFromVendor != 0 && !f.IsRoutine && (isRemote || !s.fetchesOnlyFrom(webAddress.isInside))
 	if s.origin == program.Management || !isLoader {
 		f.commandDigest = s.digestCommand()
 	}
 }
+
+// codeSource says where the code behind a finding comes from. A greater value is harder for an intruder to imitate. The
+// length of the code and the pace of its commands say nothing, because he chooses both.
+type codeSource uint8
+
+const (
+	fromUnknown codeSource = iota
+	fromScriptFile
+	fromSiteScript // see program.IsSiteScript
+	fromManagement // a management agent or a package manager
+)
 
 // situation is what is known about the circumstances of a finding.
 type situation struct {
 	event    *event.Event
 	activity *activity.Activity
 	origin   program.Kind
+	source   codeSource
 	text     string // of the whole command line or script, because a rule reports only its first match in it
+}
+
+func newSituation(e *event.Event, a *activity.Activity) situation {
+	s := situation{event: e, activity: cmp.Or(a, &activity.Activity{})}
+	s.origin = cmp.Or(s.activity.Origin, program.Kind(e.Text(event.ProcessOrigin)))
+	s.source = s.findSource()
+	if script := s.activity.Script; script != nil {
+		s.text = cmp.Or(script.LoadedText, script.Text)
+	}
+	return s
+}
+
+func (s *situation) findSource() codeSource {
+	// On Windows, much malware comes as a package for the installer.
+	isPackage := s.origin == program.Installer && strings.HasPrefix(s.activity.ProgramPath, "/")
+	path := findScriptPath(s.event)
+	runBy := s.event.Text(event.ProcessRunBy)
+	switch {
+	case isPackage, s.origin == program.Management:
+		return fromManagement
+	case runBy == process.RunByScript, path != "" && !program.IsSiteScript(path):
+		return fromScriptFile
+	case runBy == process.RunBySiteScript, path != "":
+		return fromSiteScript
+	}
+	return fromUnknown
+}
+
+// findScriptPath returns the file of a block of PowerShell code, or "".
+func findScriptPath(e *event.Event) string {
+	if e.Find(event.PowershellFileScriptBlockText) == nil {
+		return ""
+	}
+	return e.TextOf("winlog.event_data.Path")
+}
+
+// isOnlyOffered reports whether the code stands in a function that is not called, or in a branch of the site's script.
+func (s *situation) isOnlyOffered() bool {
+	return s.activity.Execution == activity.Loaded && (!s.activity.IsConditional || s.source >= fromSiteScript)
 }
 
 func (s *situation) isAmong(wanted rule.Routine) bool {
 	isPowerShell := s.event.Find(event.PowershellFileScriptBlockText) != nil
 	return wanted&rule.RoutineAlways != 0 ||
 		wanted&rule.RoutineInPowerShell != 0 && isPowerShell ||
-		wanted&rule.RoutineIfLoaded != 0 && s.activity.Execution == activity.Loaded ||
-		wanted&rule.RoutineInScript != 0 && s.isInScript() ||
-		wanted&rule.RoutineFromVendor != 0 && s.fetchesOnlyFrom(isVendor)
+		wanted&(rule.RoutineIfLoaded|rule.RoutineInScript|rule.RoutineSetting) != 0 && s.isOnlyOffered() ||
+		wanted&rule.RoutineInScript != 0 && s.source >= fromSiteScript ||
+		wanted&rule.RoutineSetting != 0 && s.source >= fromScriptFile ||
+		wanted&rule.RoutineFromVendor != 0 && s.fetchesOnlyFrom(s.isTrusted)
 }
 
-func (s *situation) scriptPath() string {
-	if s.event.Find(event.PowershellFileScriptBlockText) == nil {
-		return ""
+// strayCodePattern matches a program or a script in a folder that everybody can write to. Normalized commands lack ".exe".
+var strayCodePattern = lazyregexp.New(`(\\users\\public|env:public|%public%|\\perflogs|\\windows\\tasks)\\([\w\\-]+)` +
+	`(\.(exe|dll|scr|ps1|vbs|js|hta|bat|cmd))?([ ,;)"]|$)`)
+
+// namesStrayCode reports whether the act fetches or installs code where no software is installed.
+func (s *situation) namesStrayCode() bool {
+	for _, parts := range strayCodePattern.FindAllStringSubmatch(s.activity.Command+" "+s.activity.Value, -1) {
+		folder, _, _ := strings.Cut(parts[2], `\`)
+		if folder != "desktop" && folder != "documents" {
+			return true
+		}
 	}
-	return s.event.TextOf("winlog.event_data.Path")
-}
-
-func (s *situation) isInScript() bool {
-	// On Windows, much malware comes as a package for the installer.
-	isPackage := s.origin == program.Installer && strings.HasPrefix(s.activity.ProgramPath, "/")
-	block := strings.TrimSpace(s.event.Text(event.PowershellFileScriptBlockText))
-	return isPackage || s.origin == program.Management || s.event.Text(event.ProcessRunBy) == process.RunByScript ||
-		s.scriptPath() != "" || strings.Count(block, "\n")+1 >= minScriptLines
+	return false
 }
 
 var (
@@ -95,7 +147,7 @@ func (s *situation) hasOddActor() bool {
 	switch {
 	case s.origin.IsExposed() && s.origin != program.RemoteExecution:
 		return true
-	case e.Text(event.ProcessRunBy) == process.RunByStrayCode, program.IsStrayScript(s.scriptPath()):
+	case e.Text(event.ProcessRunBy) == process.RunByStrayCode, program.IsStrayScript(findScriptPath(e)):
 		return true
 	case s.activity.ParentFolder != "" && !s.activity.ParentFolder.IsProtected():
 		return true
@@ -109,10 +161,10 @@ func (s *situation) hasOddActor() bool {
 
 var (
 	addressPattern = lazyregexp.New(`(?i)\b(https?|ftp)://(?:[^/\s@]*@)?([\w.-]+)(:\d+)?`)
-	// fetchPattern matches each word that fetches from the web. If a single address follows, it captures scheme and host.
+	// fetchPattern matches each word that fetches from the web. If a single address follows, it captures scheme, host and path.
 	fetchPattern = lazyregexp.New(`(?i)\b(?:download(?:string|data|file)|invoke-(?:webrequest|restmethod)|curl|wget|` +
 		`start-bitstransfer|xmlhttp|winhttprequest|resolve-dnsname)\b` +
-		`(?:(?:[( ]|-[\w-]*|=https|\.[23])*(https?)://([\w.-]+)(?::\d+)?(?:/[^\s|);,]*)?(?: +-[\w-]*)* *(?:[|);]|$))?`)
+		`(?:(?:[( ]|-[\w-]*|=https|\.[23])*(https?)://([\w.-]+)(?::\d+)?(/[^\s|);,]*)?(?: +-[\w-]*)* *(?:[|);]|$))?`)
 )
 
 // Anybody can publish below these domains without saying who they are.
@@ -126,8 +178,21 @@ var vendorHosts = strings.Fields(`chocolatey.org community.chocolatey.org get.sc
 	get.acme.sh getcomposer.org bootstrap.pypa.io install.python-poetry.org tailscale.com ollama.com download.bt.cn
 	resource.fit2cloud.com downloads.mariadb.com get.sdkman.io`)
 
-func isVendor(scheme, host string) bool {
-	return scheme == "https" && slices.Contains(vendorHosts, host)
+// vendorRepository matches a branch or a release in the account of a vendor on GitHub. It matches no commit ID, because
+// GitHub also serves the commits of anybody's fork under the vendor's name.
+var vendorRepository = lazyregexp.New(`^/(microsoft|azure|powershell|dotnet|aws|docker|helm|kubernetes(-sigs)?|ansible|homebrew|` +
+	`nvm-sh|pyenv|ohmyzsh|chocolatey|scoopinstaller)/[\w.-]+/(main|master|devel|head|v?\d+(\.\d+)+)(/\w[\w.-]*)+$`)
+
+var codeHosts = strings.Fields("github.com raw.githubusercontent.com raw.github.com gitee.com gitlab.com")
+
+// webAddress holds the parts of a URL, in lower case.
+type webAddress struct{ scheme, host, path string }
+
+// isTrusted reports whether only a vendor can publish at an address, or the site's script has chosen it on a code host.
+func (s *situation) isTrusted(a webAddress) bool {
+	isVendor := slices.Contains(vendorHosts, a.host) || a.host == "raw.githubusercontent.com" && vendorRepository.MatchString(a.path)
+	isChosenBySite := s.source >= fromSiteScript && slices.Contains(codeHosts, a.host)
+	return a.scheme == "https" && (isVendor || isChosenBySite)
 }
 
 func isBelow(host string, domains ...string) bool {
@@ -135,7 +200,8 @@ func isBelow(host string, domains ...string) bool {
 }
 
 // isInside reports whether a host's name or address can belong only to the site or to the government.
-func isInside(_, host string) bool {
+func (a webAddress) isInside() bool {
+	host := a.host
 	if address, err := netip.ParseAddr(host); err == nil {
 		return address.IsPrivate() || !address.IsGlobalUnicast()
 	}
@@ -148,7 +214,7 @@ func (s *situation) hasOddAddress() bool {
 	isRun := s.activity.Call != nil && s.activity.Call.IsOutputRun
 	for _, parts := range addressPattern.FindAllStringSubmatch(s.text, -1) {
 		scheme, host, port := strings.ToLower(parts[1]), strings.ToLower(parts[2]), parts[3]
-		if isInside(scheme, host) {
+		if (webAddress{host: host}).isInside() {
 			continue
 		}
 		_, isNumber := cmdline.ParseNumber(host[strings.LastIndexByte(host, '.')+1:])
@@ -163,10 +229,10 @@ func (s *situation) hasOddAddress() bool {
 
 // fetchesOnlyFrom reports whether the text fetches something, and each time from an address that is written out and
 // trusted. Beside that, it may save files from anywhere.
-func (s *situation) fetchesOnlyFrom(isTrusted func(scheme, host string) bool) bool {
+func (s *situation) fetchesOnlyFrom(isTrusted func(webAddress) bool) bool {
 	count := func(text string) (trusted, other int) {
-		for _, parts := range fetchPattern.FindAllStringSubmatch(text, -1) {
-			if parts[2] != "" && isTrusted(strings.ToLower(parts[1]), strings.ToLower(parts[2])) {
+		for _, parts := range fetchPattern.FindAllStringSubmatch(strings.ToLower(text), -1) {
+			if parts[2] != "" && isTrusted(webAddress{scheme: parts[1], host: parts[2], path: parts[3]}) {
 				trusted++
 			} else {
 				other++

@@ -23,6 +23,7 @@ type Rule struct {
 	Silent bool // its hits are not reported, and serve only as input to correlations
 	// feeds lists the correlations for which the rule's hits count.
 	feeds []correlationInput
+	sums  []*Rule // the correlations that add up its findings
 }
 
 // originsMax limits the number of matchers in a set. A matcher holds the rules that apply to one Origin, which is the
@@ -77,6 +78,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 		}
 	}
 	refused = append(refused, s.resolveCorrelations()...)
+	s.linkSums()
 	slices.SortStableFunc(refused, func(a, b *rule.Error) int {
 		return cmp.Or(cmp.Compare(a.File, b.File), cmp.Compare(a.Line, b.Line))
 	})

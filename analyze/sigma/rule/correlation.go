@@ -2,6 +2,7 @@ package rule
 
 import (
 	"math"
+	"path"
 	"slices"
 	"strconv"
 	"time"
@@ -9,6 +10,7 @@ import (
 
 var correlationTypes = []CorrelationType{
 	EventCount, ValueCount, Temporal, TemporalOrdered, ValueSum, ValueAverage, ValuePercentile, ValueMedian,
+	StageCount, WeakSignalCount,
 }
 
 // correlationKeys are the members a correlation may have.
@@ -63,7 +65,29 @@ func (r *reader) correlation(doc, n *node) (*Correlation, error) {
 		}
 		co.Generate = g.text == "true"
 	}
+	if co.Type == StageCount || co.Type == WeakSignalCount {
+		return co, co.parseSum(n)
+	}
 	return co, co.parseCondition(n)
+}
+
+// parseSum parses the condition of a correlation that adds up findings.
+func (co *Correlation) parseSum(n *node) error {
+	co.Sum = co.Type
+	co.Type = ValueCount
+	if err := co.parseCondition(n); err != nil {
+		return err
+	}
+	if co.TriggerCount() == 0 || len(co.GroupBy)+len(co.Fields) > 0 {
+		return n.errorf("%s takes only rules, a timespan and gt or gte", co.Sum)
+	}
+	for _, pattern := range co.Rules {
+		if _, err := path.Match(pattern, ""); err != nil {
+			return n.errorf("%q is no pattern for the names of rules", pattern)
+		}
+	}
+	co.GroupBy = []string{"host"}
+	return nil
 }
 
 func firstNonNil(a, b *node) *node {
@@ -179,7 +203,7 @@ func (co *Correlation) parseCondition(n *node) error {
 		return condition.errorf("correlation: the condition names no number: write gte, gt, lte, lt, eq or neq")
 	case co.Type == ValuePercentile && co.Percentile == 0:
 		return condition.errorf("value_percentile needs a percentile")
-	case len(co.Fields) == 0 && co.Type != EventCount && !temporal:
+	case len(co.Fields) == 0 && co.Type != EventCount && !temporal && co.Sum == "":
 		return condition.errorf("%s needs a field", co.Type)
 	}
 	return nil

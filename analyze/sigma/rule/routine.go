@@ -7,10 +7,11 @@ type Routine uint8
 // The situations.
 const (
 	RoutineAlways       Routine = 1 << iota
-	RoutineInScript             // a script or a management agent does it
+	RoutineInScript             // a management agent, a package or one of the site's scripts does it
 	RoutineInPowerShell         // it stands in any block of PowerShell code, also a typed one
-	RoutineIfLoaded             // it stands in a function or a branch, which may never run
+	RoutineIfLoaded             // it stands in a function that is not called, or in a branch of the site's script
 	RoutineFromVendor           // all code is fetched from the sites of known vendors
+	RoutineSetting              // it is an ordinary setting, and any script file makes it
 )
 
 var routinesByName = map[string]Routine{
@@ -18,6 +19,7 @@ var routinesByName = map[string]Routine{
 	"script":     RoutineInScript,
 	"powershell": RoutineInPowerShell,
 	"loaded":     RoutineIfLoaded,
+	"setting":    RoutineSetting,
 	"vendor":     RoutineFromVendor,
 }
 
@@ -31,7 +33,7 @@ func parseRoutine(n *node) (Routine, error) {
 	for _, name := range names {
 		situation, ok := routinesByName[name]
 		if !ok {
-			return 0, n.errorf("routine %q is not known: write always, script, powershell, loaded or vendor", name)
+			return 0, n.errorf("routine %q is not known: write always, script, setting, powershell, loaded or vendor", name)
 		}
 		set |= situation
 	}

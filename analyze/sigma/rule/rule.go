@@ -81,6 +81,12 @@ const (
 	ValueMedian     CorrelationType = "value_median"
 )
 
+// These types are not part of Sigma. They add up the findings of one process tree or script.
+const (
+	StageCount      CorrelationType = "stage_count"       // counts the stages of findings of level low and medium
+	WeakSignalCount CorrelationType = "weak_signal_count" // counts the rules of level low that match outside script files
+)
+
 // Bound is a limit on the result of a correlation, such as "more than 10". Order is the comparison operator.
 type Bound struct {
 	Order Order
@@ -90,6 +96,8 @@ type Bound struct {
 // Correlation combines the matches of rules within a time window.
 type Correlation struct {
 	Type CorrelationType
+	// Sum is StageCount, WeakSignalCount or empty. If it is set, Type is ValueCount and Rules may hold patterns.
+	Sum CorrelationType
 	// by id or name; empty for the legacy "| count()", which counts the rule's own matches
 	Rules []string
 	// Aliases[name][rule] is the field of that rule for which a name in GroupBy or Fields stands

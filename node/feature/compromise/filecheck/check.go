@@ -288,7 +288,7 @@ func (c *checker) replayCorrelations(ctx context.Context, runs []io.Reader, coun
 		}
 	}
 	evaluator := c.rules.NewEvaluator()
-	evaluator.Restrict(func(r *sigma.Rule) bool { return r.Window != nil || r.FeedsCorrelation() })
+	evaluator.Restrict(func(r *sigma.Rule) bool { return r.Window != nil || r.FeedsCorrelation() || r.AddsUp() })
 	var aliased event.Event
 	err := mergeRuns(ctx, runs, func(e *event.Event) {
 		evaluator.Find(c.machines.withAlias(e, &aliased), counter, addCorrelation)

@@ -136,7 +136,7 @@ func (w *worker) evaluateEvent(e *event.Event) {
 	w.matches = w.matches[:0]
 	isForCorrelation := false
 	w.rules.Evaluate(e, func(r *sigma.Rule) {
-		if r.FeedsCorrelation() {
+		if r.FeedsCorrelation() || r.AddsUp() && e.Time != 0 {
 			isForCorrelation = true
 		}
 		// Window is nil unless the rule counts or correlates several events. isReported excludes silent and

@@ -176,7 +176,7 @@ func (r *run) evaluateEvent(e *event.Event) {
 	r.eventCount++
 	countsForCorrelation := false
 	r.evaluator.Evaluate(e, func(matched *sigma.Rule) {
-		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation()
+		countsForCorrelation = countsForCorrelation || matched.FeedsCorrelation() || matched.AddsUp() && e.Time != 0
 		// Report plain rules at once. A rule with a Window is a correlation, and a Silent rule only feeds correlations.
 		if !matched.Silent && matched.Window == nil {
 			r.recordFinding(r.evaluator.NewFinding(matched, e))

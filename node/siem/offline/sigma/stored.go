@@ -104,7 +104,7 @@ func (r *run) evaluateRow(rule *sigma.Rule, store string, row api.Event) {
 		// Several rules may fetch the same event, so buffer it for correlations only once. The node's name (in r.file)
 		// and the sequence number identify the event.
 		id := r.file + "/" + strconv.FormatUint(e.Sequence, 10)
-		if rule.FeedsCorrelation() && !r.bufferedIDs[id] {
+		if (rule.FeedsCorrelation() || rule.AddsUp()) && !r.bufferedIDs[id] {
 			r.bufferedIDs[id] = true
 			r.bufferEvent(e)
 		}

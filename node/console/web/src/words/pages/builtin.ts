@@ -92,6 +92,7 @@ export default {
       'windows-discovery': ['Windows 信息探测', 'Windows: discovery'],
       'windows-execution': ['Windows 恶意执行', 'Windows: execution'],
       'windows-exploit': ['Windows 漏洞利用', 'Windows exploits'],
+      combined: ['多项迹象叠加', 'Findings that add up'],
       'windows-hiding': ['Windows 伪装与隐藏', 'Windows: disguise and hiding'],
       'windows-impact': ['Windows 勒索、破坏与挖矿', 'Windows: ransomware and damage'],
       'windows-injection': ['Windows 进程注入', 'Windows: process injection'],
