@@ -160,3 +160,13 @@ func TestAuomsRecordIsAProcessStart(t *testing.T) {
 		t.Errorf("a failed call gives %s, want no process start", joined[0].AppendJSON(nil))
 	}
 }
+
+func TestAuditProcessStartWithoutArguments(t *testing.T) {
+	const call = "SYSCALL arch=c000003e syscall=59 success=yes items=0" + auditProcess
+	for _, execve := range []string{`EXECVE argc=1 a0=""`, "EXECVE argc=0"} {
+		inEveryOrder(t, withAuditID(call, execve, `PROCTITLE proctitle="su"`), map[string]string{"process.command_line": "/usr/bin/mv"})
+	}
+	checkJoinedEvent(t, withAuditID(call, "PROCTITLE proctitle=6D760061"), map[string]string{
+		"process.command_line": "mv a", "process.pid": "8",
+	})
+}

@@ -9,10 +9,11 @@ e2e-old-kernels-short: build ## the same for Linux 3.10 and 4.19
 	@$(MAKE) --no-print-directory debian DEBIAN="curl iproute2 nftables"
 	$(ON_OLD_KERNELS) -run '^TestLinux(310|419)$$'
 
-e2e-audit: ## the agent's audit reader with Debian's kernel and auditctl, in QEMU
-	@$(MAKE) --no-print-directory debian DEBIAN="qemu-system-x86"
+e2e-audit: ## the agent's audit reader with Debian's kernel and auditctl, and recordings of auditd on Debian 12 and 13, in QEMU
+	@$(MAKE) --no-print-directory debian DEBIAN="qemu-system-x86 mmdebstrap"
 	deploy/unpack audit-guest
-	AUDIT_GUEST=1 $(AS_SHIPPED) ./node/feature/agent/activity -count 1 -v -run '^TestAuditInAGuest$$'
+	deploy/unpack-guest bookworm trixie
+	AUDIT_GUEST=1 $(AS_SHIPPED) ./node/feature/agent/activity -count 1 -timeout 20m -v -run 'InAGuest$$'
 
 .PHONY: e2e-luks
 e2e-luks: build ## setup encrypts an empty disk, with Debian's kernel and cryptsetup, in QEMU

@@ -65,7 +65,7 @@ detection:
       openvpn, puppet, rpm, rsync, git, expect, lua, ltrace, strace, taskset, ionice, flock, tcpdump, watch, xargs, zip, sed, man, pip, tmux]
     Command|re: '(Invoke::=|-wrapper |--up |--eval[ =]|-e |-ex |-f |-c |call |exec |[!(,]|\.shell |x:\s*-) ?(/usr)?/bin/(ba|da)?sh\b'
   builtin:
-  - {Tool: [gdb, mysql, psql, sqlite3, ed, ftp], Command|re: '(!|\.shell|\.system| shell) ?(ba|da)?sh\b( -ex.*)?$'}
+  - {Tool: [gdb, mysql, psql, sqlite3, ed, ftp], Command|re: '(!|\.shell|\.system| shell) ?(ba|da)?sh( -.*)?$'}
   - {Tool: busybox, Command|re: '^\S+ a?sh$'}
   - {Tool: puppet, Command|re: 'exec ?\{ ?(/usr)?/bin/(ba|da)?sh\b'}
   - {Tool: make, Arguments: --eval, Command|re: '/bin/(ba|da)?sh\b'}

@@ -38,22 +38,28 @@ func TestAuditInAGuest(t *testing.T) {
 		t.Skip("boots a virtual machine on x86-64 (make e2e-audit)")
 	}
 	testenv.Programs(t, "perl")
-	scripts, err := filepath.Glob("testdata/*")
-	if err != nil {
-		t.Fatal(err)
-	}
 	machine := guest.Machine{
 		Unpacked: testenv.Unpacked(t, "audit-guest"),
 		Programs: append([]string{"auditctl", "auditd"}, guestPrograms...),
-		Files:    map[string]string{},
-	}
-	for _, name := range scripts {
-		machine.Files[name] = name
+		Files:    listGuestScripts(t, "testdata"),
 	}
 	out := guest.Run(t, machine)
 	if folder := os.Getenv("AUDIT_RECORDINGS"); folder != "" {
 		saveRecordings(t, out, folder)
 	}
+}
+
+// listGuestScripts returns the scripts in a folder, by their paths in the guest.
+func listGuestScripts(t *testing.T, folder string) map[string]string {
+	scripts, err := filepath.Glob(filepath.Join(folder, "*.*"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	files := map[string]string{}
+	for _, name := range scripts {
+		files["testdata/"+filepath.Base(name)] = name
+	}
+	return files
 }
 
 // checkAudit runs in the guest.

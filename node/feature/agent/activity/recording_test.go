@@ -105,9 +105,22 @@ func startAuditd(t *testing.T) {
 	awaitAuditLog(t, 0, regexp.MustCompile(`type=(SYSCALL|CONFIG_CHANGE)`))
 }
 
-// play runs the stand-ins, and returns the changes of files that the source reports. If the scene has a name, play also
-// prints auditd's records of it for saveRecordings.
+// play records a scene, and returns the changes of files that the source reports.
 func play(t *testing.T, heard <-chan Activity, name string, standIns ...standIn) []Activity {
+	_, markerPID := recordScene(t, name, standIns...)
+	var files []Activity
+	awaitActivity(t, heard, func(a Activity) bool {
+		if a.File.Action != "" {
+			files = append(files, a)
+		}
+		return int(a.PID) == markerPID
+	})
+	return files
+}
+
+// recordScene runs the stand-ins, and returns auditd's records. If the scene has a name, it also prints them for
+// saveRecordings.
+func recordScene(t *testing.T, name string, standIns ...standIn) (records []byte, markerPID int) {
 	before, err := os.ReadFile(guestAuditLog)
 	if err != nil {
 		t.Fatal(err)
@@ -120,19 +133,12 @@ func play(t *testing.T, heard <-chan Activity, name string, standIns ...standIn)
 	if err := marker.Run(); err != nil {
 		t.Fatal(err)
 	}
-	var files []Activity
-	awaitActivity(t, heard, func(a Activity) bool {
-		if a.File.Action != "" {
-			files = append(files, a)
-		}
-		return int(a.PID) == marker.Process.Pid
-	})
 	markerRecords := fmt.Sprintf(`type=SYSCALL .* pid=%d (?s:.*)type=PROCTITLE .*\n`, marker.Process.Pid)
-	records := awaitAuditLog(t, len(before), regexp.MustCompile(markerRecords))
+	records = awaitAuditLog(t, len(before), regexp.MustCompile(markerRecords))
 	if name != "" {
 		printRecording(t, name, records)
 	}
-	return files
+	return records, marker.Process.Pid
 }
 
 // awaitAuditLog waits until auditd has written something that matches end, and returns the log from offset up to there.
@@ -176,6 +182,9 @@ func printRecording(t *testing.T, name string, log []byte) {
 
 // saveRecordings writes the logs that the guest has printed to a folder.
 func saveRecordings(t *testing.T, console []byte, folder string) {
+	if err := os.MkdirAll(folder, 0o750); err != nil {
+		t.Fatal(err)
+	}
 	for _, match := range regexp.MustCompile(`recording ([a-z-]+) (\S+)`).FindAllSubmatch(console, -1) {
 		unpacker, err := gzip.NewReader(base64.NewDecoder(base64.StdEncoding, bytes.NewReader(match[2])))
 		if err != nil {

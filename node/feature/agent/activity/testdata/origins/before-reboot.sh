@@ -1,0 +1,2 @@
+echo 6999 >/proc/sys/kernel/ns_last_pid
+nginx </dev/null
