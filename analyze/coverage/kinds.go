@@ -173,9 +173,10 @@ var kinds = []Kind{
 
 	channel("system", text("系统日志", "System log"), "System", "Service Control Manager", "Microsoft-Windows-Eventlog",
 		"Microsoft-Windows-Kerberos-Key-Distribution-Center", "Microsoft-Windows-Directory-Services-SAM",
-		"Microsoft-Windows-FilterManager").withIDs(7045),
+		"Microsoft-Windows-FilterManager", "NETLOGON").withIDs(7045),
 	channel("application", text("应用程序日志", "Application log"), "Application", "ESENT", "MsiInstaller", "ASP.NET",
-		"Microsoft-Windows-Backup", "Microsoft-Windows-ProcessExitMonitor", "Application Error").withIDs(18456, 33205),
+		"Microsoft-Windows-Backup", "Microsoft-Windows-ProcessExitMonitor", "Application Error",
+		"Microsoft-Windows-Audit-CVE").withIDs(18456, 33205),
 	{
 		ID: "script-blocks", Platform: Windows, Name: text("PowerShell 脚本块", "PowerShell script blocks"),
 		Fix: text("启用组策略“打开 PowerShell 脚本块日志记录”，并转发日志 Microsoft-Windows-PowerShell/Operational。",

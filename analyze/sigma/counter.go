@@ -51,6 +51,8 @@ func (s *Set) NewCounter() *Counter {
 
 // Find calls found for each rule that e matches on its own, and for each correlation that e completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
+	var forSums []Finding
+	isSingleAct := true
 	ev.evaluate(e, func(r int32) {
 		// r is an index into ev.m, which holds the rules for the event's log source. A Silent rule reports no findings
 		// of its own and only feeds correlations. A rule with a Window is a correlation.
@@ -59,7 +61,8 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 			f := ev.NewFinding(matched, e)
 			found(f)
 			if matched.AddsUp() {
-				c.addUp(&f, found)
+				forSums = append(forSums, f)
+				isSingleAct = isSingleAct && isOneAct(ev.activity)
 			}
 		}
 		// Count the current event (ev.e) in the correlations that this rule feeds.
@@ -70,6 +73,9 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
+	if len(forSums) > 0 {
+		c.addUp(forSums, isSingleAct, found)
+	}
 }
 
 // Repeats returns how many events a log stands for: its event.count, as in "message repeated 5 times", or else 1.

@@ -7,8 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/activity"
 	stages "fengsui/analyze/correlate"
 	"fengsui/analyze/hostmap"
+	"fengsui/analyze/program"
 	"fengsui/analyze/sigma/correlate"
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
@@ -51,7 +53,7 @@ func (r *Rule) mayCountFor(sum rule.CorrelationType) bool {
 	return r.Level == "low" || r.Level == "medium" || r.Level == "high" && r.Routine != 0
 }
 
-// AddsUp reports whether findings of the rule count for a sum of findings. Such a sum ignores events without a time.
+// AddsUp reports whether findings of the rule count for a sum of findings.
 func (r *Rule) AddsUp() bool { return len(r.sums) > 0 }
 
 // valueFor returns the value with which a finding counts in a sum, or "" if it does not count.
@@ -74,26 +76,52 @@ func (f *Finding) valueFor(sum rule.CorrelationType) string {
 	return string(stage)
 }
 
-// addUp counts a finding in the sums of its rule, together with the others of its process tree or else of its script.
-func (c *Counter) addUp(f *Finding, found func(Finding)) {
-	e := f.Event
+// isOneAct reports whether an activity comes from a single command, or from none. a may be nil.
+func isOneAct(a *activity.Activity) bool {
+	if a == nil || a.Script == nil {
+		return true
+	}
+	calls := 0
+	for i := 0; i < len(a.Script.Calls) && calls <= 1; i++ {
+		if program.Describe(a.Script.Calls[i].Program).Kind != program.Shell {
+			calls++
+		}
+	}
+	return calls <= 1
+}
+
+// addUp counts the findings of one event in the sums of their rules, together with the others of its process tree or else
+// of its script. A single act counts once, with its most severe finding, however many rules it matches.
+func (c *Counter) addUp(findings []Finding, isSingleAct bool, found func(Finding)) {
+	e := findings[0].Event
 	host := hostmap.HostOf(e)
-	tree, _, _ := strings.Cut(e.Text(event.Chain), ",")
-	// Events such as those of a domain controller name no process, and come from many people.
-	if host == "" || e.Time == 0 || tree == "" && f.Execution == "" {
+	if host == "" {
 		return
 	}
+	tree, _, _ := strings.Cut(e.Text(event.Chain), ",")
 	group := host + "\n" + cmp.Or(tree, findScriptPath(e))
+	slices.SortStableFunc(findings, func(a, b Finding) int {
+		return cmp.Compare(alertLevels[a.Rule.Level].severity, alertLevels[b.Rule.Level].severity)
+	})
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	for _, sum := range f.Rule.sums {
-		value := f.valueFor(sum.Window.Sum)
-		if value == "" || sum.Silent {
+	var counted []*Rule
+	for i := range findings {
+		f := &findings[i]
+		// Events such as those of a domain controller name no process, and come from many people.
+		if tree == "" && f.Execution == "" {
 			continue
 		}
-		hit := correlate.Hit{Time: e.Time, Group: group, Value: maphash.String(c.seed, value), Sequence: e.Sequence}
-		c.windows[sum].Add(hit, func(m correlate.Match) {
-			found(Finding{Rule: sum, Event: e, Match: &m, Group: []string{host}, commandDigest: f.commandDigest})
-		})
+		for _, sum := range f.Rule.sums {
+			value := f.valueFor(sum.Window.Sum)
+			if value == "" || sum.Silent || isSingleAct && slices.Contains(counted, sum) {
+				continue
+			}
+			counted = append(counted, sum)
+			hit := correlate.Hit{Time: e.Time, Group: group, Value: maphash.String(c.seed, value), Sequence: e.Sequence}
+			c.windows[sum].Add(hit, func(m correlate.Match) {
+				found(Finding{Rule: sum, Event: e, Match: &m, Group: []string{host}, commandDigest: f.commandDigest})
+			})
+		}
 	}
 }

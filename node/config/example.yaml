@@ -311,6 +311,7 @@ inputs:
       - Microsoft-Windows-PrintService/Admin
       - Microsoft-Windows-PrintService/Operational
       - Microsoft-Windows-Application-Experience/Program-Telemetry
+      - Microsoft-Windows-Security-Mitigations/UserMode
       - Directory Service
       - DNS Server
       - Microsoft-Windows-DNSServer/Audit

@@ -5,10 +5,12 @@
 // (see evidence.ParseProof). The name of a rule is its ID. A rule without advice inherits that of the previous rule.
 //
 // The attribute routine names the situations in which administrators do the same (see rule.Routine). Prefer it to an
-// exception in the condition: the match stays as an alert of level low, and still counts in an intruder's chain.
+// exception in the condition: the match stays as an alert of level low, and still counts in an intruder's chain. An exception
+// must not rest on a word or a name alone, because an intruder chooses these.
 //
 // A rule of level informational is a base rule. It raises no alert and is not listed as a detection. Sigma correlation
-// rules count only the matches of base rules, so that switching a detection off never affects another one.
+// rules count only the matches of base rules, so that switching a detection off never affects another one. The rules
+// in combined.yaml are the exception: they add up the findings of the detections that are switched on.
 package logrules
 
 import (
@@ -77,12 +79,18 @@ func parseEntries(category string, text []byte) (list []entry, err error) {
 			TitleZH                                 string `yaml:"title_zh"`
 			DescriptionZH                           string `yaml:"description_zh"`
 			AdviceZH                                string `yaml:"advice_zh"`
-			Correlation                             struct{ Rules []string }
+			Correlation                             struct {
+				Type  rule.CorrelationType
+				Rules []string
+			}
 		}
 		if err := yaml.Unmarshal(document, &r); err != nil {
 			return nil, err
 		}
 		e := entry{text: document, isBase: r.Level == "informational", counts: r.Correlation.Rules}
+		if r.Correlation.Type == rule.StageCount || r.Correlation.Type == rule.WeakSignalCount {
+			e.counts = nil
+		}
 		if e.isBase {
 			e.ID = r.Name
 			list = append(list, e)

@@ -13,3 +13,17 @@ func TestRoutineIsReadOrRefusedWithItsPosition(t *testing.T) {
 		t.Errorf("got %v, want an error in line 2", refused)
 	}
 }
+
+func TestSumsOfFindingsAreReadOrRefused(t *testing.T) {
+	for members, isValid := range map[string]bool{
+		"rules: [a-*], condition: {gte: 3}":                 true,
+		"rules: [a-*], condition: {lt: 3}":                  false,
+		"rules: ['a-['], condition: {gte: 3}":               false,
+		"rules: [a], group-by: [User], condition: {gte: 3}": false,
+	} {
+		text := "title: a\ncorrelation: {type: stage_count, timespan: 1m, " + members + "}\n"
+		if rules, refused := Read("a.yml", []byte(text), Options{}); (len(rules) == 1) != isValid {
+			t.Errorf("%s: got the errors %v, want it valid: %t", members, refused, isValid)
+		}
+	}
+}

@@ -24,7 +24,10 @@ detection:
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   # Until setup names the machine, it has the name that Microsoft's image was built with.
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
-  condition: (joined and not domain_join and not setup and not image and not policy) or (command and not repeated_by_net1)
+  # Whatever its name, a machine that is being set up has logged little, and clearing the log raises an alert.
+  new_machine: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], MemberSid|endswith: ['-1000',
+      '-1001', '-1002'], EventRecordID|gte: 10, EventRecordID|lte: 3000}
+  condition: (joined and not domain_join and not setup and not image and not new_machine and not policy) or (command and not repeated_by_net1)
 ---
 name: windows-access-group
 title: An account joined a local group that gives remote access or control
@@ -45,7 +48,10 @@ detection:
     MemberSid|endswith: ['-1000', '-1001']}
   policy: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, MemberSid|re: '-(1[1-9]\d\d|[2-9]\d{3}|\d{5,})$'}
   image: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
-  condition: joined or setup or image or policy
+  # Whatever its name, a machine that is being set up has logged little, and clearing the log raises an alert.
+  new_machine: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], MemberSid|endswith: ['-1000',
+      '-1001', '-1002'], EventRecordID|gte: 10, EventRecordID|lte: 3000}
+  condition: joined or setup or image or policy or new_machine
 ---
 name: windows-hidden-account
 title: A hidden Windows account was made
@@ -66,7 +72,7 @@ detection:
   renamed: {EventID: 4781, NewTargetUserName|endswith: $}
   computer: {OldTargetUserName|endswith: $}
   unlisted: {Key|contains: \winlogon\specialaccounts\userlist\, Value: '0'}
-  system: [{SubjectUserSid: S-1-5-18, TargetUserName: HomeGroupUser$}, {Key|contains: \homegroupuser$}, {Program: msiexec},
+  system: [{SubjectUserSid: S-1-5-18, TargetUserName: HomeGroupUser$}, {Key|contains: \homegroupuser$}, {Program: msiexec, ProgramFolder: protected},
     {fengsui.inventory.kind: account, TargetUserName: HomeGroupUser$}]
   condition: (made or (renamed and not computer) or unlisted) and not system
 ---
@@ -85,7 +91,7 @@ tags: [attack.t1098, attack.t1078.003]
 logsource: {product: windows, category: activity}
 detection:
   record: {Key|contains: \sam\domains\account\users\, Key|endswith: [\f, \v]}
-  windows: {Program: [lsass, system]}
+  windows: [{Program: lsass, ProgramFolder: system}, {ProgramPath: system}]
   exported: {Command|contains: \sam\domains\account\users, Command|re: '\b(reg export|regedit [/-]e|regini) '}
   condition: (record and not windows) or exported
 ---
@@ -113,6 +119,7 @@ detection:
   command:
   - {Tool: net, Arguments|all: [user, -active], Arguments: &accounts [guest, administrator, defaultaccount]}
   - {Tool: enable-localuser, Arguments: *accounts}
+  - {Tool: wmic, Arguments: useraccount, Command|re: '\b(guest|administrator)\b.*( rename |disabled=false)'}
   disabled: {Arguments|startswith: -active=n}
   condition: (guest and not own_group) or (administrator and not policy) or (command and not disabled)
 ---
@@ -131,7 +138,8 @@ detection:
   - {Tool: net, Arguments: [user, users], Arguments|re: '^-add?$'}
   - {Tool: new-localuser, Arguments|exists: true}
   - Command|contains|all: ['winnt://', '.create(user', .setpassword(]
-  domain: [{Tool: net, Arguments|startswith: -do}]
+  - {Command|contains|all: [accountmanagement.userprincipal, 'contexttype]::machine', .setpassword(, .save(]}
+  domain: {Tool: net, Arguments|startswith: -do}
   condition: made and not domain
 ---
 name: windows-account-made-by-service
@@ -150,7 +158,9 @@ detection:
   - TargetSid|endswith: ['-500', '-501', '-502', '-503', '-504']
   - TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*, 'MSSQLSERVER??', __vmware_user__]
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
-  condition: made and not setup and not image and not shipped
+  new_machine: {SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001', '-1002'],
+      EventRecordID|gte: 10, EventRecordID|lte: 3000}
+  condition: made and not setup and not image and not new_machine and not shipped
 ---
 name: windows-step-account-made
 title: An account was created

@@ -117,7 +117,8 @@ detection:
   expected:
   - Image|contains: [\System32\lsass.exe, \System32\svchost.exe, ':\Program Files', \Application\, \java.exe, \javaw.exe, \w3wp.exe, \Kingsoft\, \Tencent\]
   - Image: [System, <unknown process>]
-  condition: connected and not expected
+  dropped: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
+  condition: connected and (dropped or not expected)
 ---
 name: windows-kerberos-relay
 title: The built-in administrator logged in by Kerberos from the machine itself
@@ -385,7 +386,7 @@ description: These settings let strangers list accounts and use pipes without a 
 description_zh: 这些设置使他人无需登录即可列出账号、使用管道，或使截获的认证可被中继。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.010, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
@@ -395,7 +396,7 @@ detection:
   - {Key|endswith: [\lsa\everyoneincludesanonymous, \kerberos\parameters\allowtgtsessionkey, \lanmanworkstation\parameters\enableplaintextpassword], Value: '1'}
   - {Key|endswith: [\parameters\nullsessionpipes, \parameters\nullsessionshares], Activity: registry_write}
   - Command|re: 'set-smbserverconfiguration .{0,80}-(requiresecuritysignature[ :](\$?false|0)|enablesmb1protocol[ :](\$?true|1))'
-  policy: {Program: [services, svchost, lsass, mmc, tiworker, poqexec, setuphost, msiexec]}
+  policy: {Program: [services, svchost, lsass, mmc, tiworker, poqexec, setuphost, msiexec], ProgramFolder: protected}
   # Hardening scripts empty the lists.
   emptied: {Key|contains: \nullsession, Value: [null, binary data]}
   condition: weakened and not policy and not emptied

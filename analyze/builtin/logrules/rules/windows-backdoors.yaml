@@ -26,6 +26,7 @@ description: The page runs code for whoever requests it. Unless the site was bei
 description_zh: 任何人访问该页面都会触发其中的代码。如果当时没有发布网站，它就是网页后门。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1505.003]
 logsource: {product: windows, category: activity}
 detection:

@@ -7,14 +7,19 @@ advice: Ask the account's owner whether they did it. If not, isolate the machine
 advice_zh: 向账号使用人核实是否本人操作。如不是，隔离主机，查明被收集的内容，并排查大流量外传。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1560.001, attack.t1074.001]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   packed:
   - {Arguments|all: [a, '-hp?*']}
   - {Tool: [rar, winrar, 7z, haozipc], Arguments: a, Arguments|re: '^(-p\S|-ta\d{8})|\*\.(docx?|xlsx?|pdf|wps)$'}
-  scheduled: {Command|contains: [backup, .bak, 备份]}
-  condition: packed and not scheduled
+  - {Tool: [winzip32, winzip64, wzzip], Arguments|re: '^-s\S'}
+  - {Tool: [rar, winrar, 7z, makecab, compress-archive, tar], Arguments|endswith: [.dmp, .hiv, .hive, .kirbi, .kdbx]}
+  - {Tool: [rar, winrar, 7z], Arguments: u, Arguments|re: '^-h?p\S'}
+  # The rule windows-backup-archived reports these.
+  backup: {Arguments|re: '^[d-z]:\\.*(backup|备份).*\\|\.bak$', Arguments: '-p?*'}
+  condition: packed and not backup
 ---
 name: windows-documents-gathered
 title: Documents were gathered from whole folder trees
@@ -23,6 +28,7 @@ description: A command copied or packed all documents of some types, or the mess
 description_zh: 命令按类型复制或打包了全部文档，或复制了聊天软件的消息数据库。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1119, attack.t1005]
 logsource: {product: windows, category: command}
 detection:
@@ -33,6 +39,8 @@ detection:
   - Command|contains: [\micromsg.db, \tdata]
     Command|re: '\b(copy|xcopy|copy-item|7za?|rar|compress-archive) .{0,160}(\\micromsg\.db|\\telegram desktop\\tdata)'
   - Command|contains: [pywxdump, sharpwxdump]
+  - {Tool: [xcopy, robocopy], Arguments: [-s, -e], Arguments|re: '\*\.(docx?|xlsx?|pdf|wps)\*?$', ArgumentFolder: [shared, windows_temp, user_temp]}
+  - {Tool: [compress-archive, rar, 7z], Arguments|re: '^(\$env:userprofile|%userprofile%|[a-z]:\\users(\\[^\\]+)?)\\?\*?$'}
   condition: gathered
 ---
 name: windows-mailbox-export
@@ -44,7 +52,7 @@ advice: Ask the mail administrator for the approved request. If there is none, r
 advice_zh: 向邮件管理员核实是否有对应的审批。如没有，删除导出文件或相应规则，并重置操作者账号的口令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1114.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -114,7 +122,7 @@ advice: Ask the user whether they did it. If not, isolate the machine, and find 
 advice_zh: 向用户核实是否本人操作。如不是，隔离主机，查明命令的启动来源和记录文件的去向。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1113, attack.t1123, attack.t1115]
 logsource: {product: windows, category: activity}
 detection:
@@ -144,7 +152,7 @@ logsource: {product: windows, category: activity}
 detection:
   command: {Tool: [copy, xcopy, robocopy, copy-item, esentutl], Arguments|endswith: [.pst, .ost], ArgumentFolder: [shared, windows_temp, program_data]}
   file: {Path|endswith: [.pst, .ost], Path|contains: [\users\public\, \windows\temp\, \perflogs\, \inetpub\]}
-  outlook: {Program: outlook}
+  outlook: {Program: outlook, ProgramFolder: protected}
   condition: command or (file and not outlook)
 ---
 name: windows-archive-staged
@@ -154,6 +162,7 @@ description: Intruders pack what they have collected in such a folder, or in a w
 description_zh: 入侵者会把收集到的数据打包存放在此类目录，或放入网站目录以便下载。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1074.001, attack.t1560.001]
 logsource: {product: windows, category: file_write}
 detection:
@@ -162,3 +171,18 @@ detection:
     Path|endswith: [.rar, .7z, .zip, .cab, .tar, .gz]
     Path|contains: [\users\public\, \perflogs\, \$recycle.bin\, \windows\tasks\, \windows\debug\, \aspnet_client\, \owa\auth\]
   condition: written
+---
+name: windows-backup-archived
+title: A backup was packed with a password
+title_zh: 备份文件被加密打包
+description: Backup jobs do this every day. It matters if a server or a stray program does it, because anybody can call an archive a backup.
+description_zh: 备份任务每天都会这样做。任何压缩包都可以冒称备份，因此若由对外服务或来历不明的程序执行，则需要关注。
+level: medium
+proves: none
+routine: always
+tags: [attack.t1560.001]
+logsource: {product: windows, category: command}
+detection:
+  packed: {Tool: [rar, winrar, 7z, haozipc], Arguments: [a, u]}
+  backup: {Arguments|re: '^[d-z]:\\.*(backup|备份).*\\|\.bak$', Arguments: '-p?*'}
+  condition: packed and backup

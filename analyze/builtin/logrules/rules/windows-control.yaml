@@ -29,6 +29,10 @@ detection:
   - Arguments|all: [-server, -vkey]
   - Arguments|all: [-connect, -ignore-cert]
   - {EventID: [1, 4688], Program: [frpc, ngrok, chisel, htran, lcx]}
+  - {Tool|startswith: qemu-system, Arguments|contains: 'connect=', Arguments: -nographic}
+  - {Arguments|all: [tunnel, --accept-server-license-terms]}
+  - {Arguments|all: [tunnel, run, --token]}
+  - {Tool: [3proxy, frps, wstunnel, rathole, iodine, pingtunnel, neoreg, suo5]}
   ssh: {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
   condition: proxy or netsh or tool or ssh
 ---
@@ -44,7 +48,8 @@ logsource: {product: windows, category: dns_query}
 detection:
   service:
     QueryName|endswith: [.ngrok.io, .ngrok.com, .ngrok-agent.com, .ngrok-free.app, .trycloudflare.com, .argotunnel.com, .devtunnels.ms, .cpolar.cn,
-      .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .onion, .tor2web.org]
+      .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .ngrok.app, .loca.lt, .localto.net,
+      .localtonet.com, .pinggy.io, .pagekite.me, .btunnel.co.in, .tunnels.api.visualstudio.com, .onion, .tor2web.org]
   browser: {Image|endswith: [\chrome.exe, \msedge.exe, \firefox.exe, \iexplore.exe, \360se.exe, \360chrome.exe, \QQBrowser.exe]}
   condition: service and not browser
 ---
@@ -216,7 +221,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1565.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -243,7 +248,8 @@ detection:
   - Command|contains: [ossutil, coscli, obsutil, 'aws s3', azcopy]
     Command|re: ['(ossutil\d*|coscli|obsutil) (cp|sync) .{0,40}[a-z]:\\.{0,120} (oss|cos|obs)://', '\baws s3 (cp|sync) [a-z]:\\', 'azcopy (copy|sync) [a-z]:\\']
   - Command|contains|all: [' --transfers', ' --multi-thread-streams']
-  scheduled: {Command|contains: [backup, 备份]}
+  - {Tool: rclone, Arguments: [mega, --no-check-certificate, --auto-confirm]}
+  scheduled: {Origin: [scheduler, management], Command|contains: [backup, 备份]}
   condition: tool and not scheduled
 ---
 name: windows-file-uploaded
@@ -264,6 +270,9 @@ detection:
   - {Tool: start-bitstransfer, Arguments: -transfertype=upload}
   - {Tool: [invoke-webrequest, invoke-restmethod], Arguments: -infile}
   - Command|re: '\.uploadfile\((https?|ftp)://'
+  - {Tool: wget, Arguments: [--post-file, --body-file]}
+  - {Tool: [invoke-webrequest, invoke-restmethod], Arguments|all: [-method=post, -body], Tools: get-content, CommandSource: process}
+  - {Tool: datasvcutil, Arguments: -uri}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
   condition: upload and address and not inside
@@ -283,5 +292,5 @@ detection:
   asked:
     Image|endswith: [\powershell.exe, \pwsh.exe, \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
     QueryName|endswith: [pastebin.com, paste.ee, hastebin.com, rentry.co, api.telegram.org, discord.com, discordapp.com, transfer.sh, gofile.io, catbox.moe,
-      webhook.site, note.youdao.com]
+      webhook.site, mega.nz, mega.co.nz, anonfiles.com, ufile.io, temp.sh, ghostbin.co, pipedream.net, .workers.dev, note.youdao.com]
   condition: asked

@@ -71,7 +71,9 @@ detection:
   - {Program: *interpreters, AccessMask: *masks}
   injected: {CallTrace|contains: UNKNOWN(}
   read_only: {GrantedAccess: '0x1010'}
-  condition: opened and (carrier or powershell or (injected and read_only) or (not installed and (injected or not listing)))
+  # Anybody can name a folder after a vendor in these places.
+  dropped: {ProgramFolder: [shared, user_temp, windows_temp, downloads, desktop, received]}
+  condition: opened and (carrier or powershell or (injected and read_only) or ((dropped or not installed) and (injected or not listing)))
 ---
 name: windows-lsass-injection
 title: Code was injected into LSASS
@@ -87,7 +89,8 @@ detection:
   loader: {EventID: 8, TargetImage|endswith: \lsass.exe, StartFunction|startswith: LoadLibrary}
   patch: {TargetProgram: lsass, GrantedAccess: ['0x1038', '0x1438', '0x143a']}
   security_software: {SourceImage|contains: [':\Program Files', ':\ProgramData\Microsoft\Windows Defender\', \360safe\, \huorong\]}
-  condition: thread or ((loader or patch) and not security_software)
+  dropped: {SourceImage|contains: [\Users\, \Temp\]}
+  condition: thread or ((loader or patch) and (dropped or not security_software))
 ---
 name: windows-process-dump
 title: A Windows component was used to dump a process
@@ -113,6 +116,8 @@ detection:
   - {Tool: get-storagediagnosticinfo, Arguments: -includelivedump, CommandSource: process}
   - {Activity: file_write, Path|endswith: [.dmp, .dump], Program: [rundll32, powershell, pwsh, wscript, cscript, mshta, rdrleakdiag]}
   - {TargetProgram: [lsass, msmpeng], Program: werfaultsecure, Access: all, CallTrace|contains: [dbgcore.dll, dbghelp.dll]}
+  - {Tool: [adplus, cdb, ntsd, dump64, dotnet-dump, avdump, processdump], Arguments: [-hang, collect, --dump_file, '.dump*', '*.dmp']}
+  - {Tool: [livekd, livekd64], Arguments: [-o, -m, -ml]}
   condition: dump
 ---
 name: windows-lsa-package
@@ -133,7 +138,7 @@ detection:
   - Key|endswith: [\control\lsa\security packages, \control\lsa\osconfig\security packages, \control\lsa\authentication packages,
       \control\lsa\notification packages, \services\ntds\lsadbextpt, \services\ntds\directoryserviceextpt, \lsaextensionconfig\lsasrv\extensions]
   - Key|endswith: \networkprovider\providerpath
-  installer: {Program: [msiexec, tiworker, trustedinstaller, poqexec, drvinst, lsass, services, svchost, setuphost]}
+  installer: {Program: [msiexec, tiworker, trustedinstaller, poqexec, drvinst, lsass, services, svchost, setuphost], ProgramFolder: protected}
   package: {EventID: 4622, SecurityPackageName|contains: .dll}
   known_package:
     SecurityPackageName|contains: [\lsasrv.dll, \negoexts.dll, \kerberos.dll, \msv1_0.dll, \tspkg.dll, \pku2u.dll, \cloudap.dll, \wdigest.dll, \schannel.dll,
@@ -180,14 +185,14 @@ description: With NTLMv1 or stored LM hashes, a password's hash can be recovered
 description_zh: 启用 NTLMv1 或保存 LM 散列后，一次认证即可还原出口令散列。为兼容老旧的打印机和文件服务器也会这样设置。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.010, attack.t1112]
 logsource: {product: windows, category: registry_write}
 detection:
   weakened:
   - {Key|endswith: \control\lsa\lmcompatibilitylevel, Value: ['0', '1', '2']}
   - {Key|endswith: [\control\lsa\nolmhash, \msv1_0\ntlmminclientsec, \msv1_0\restrictsendingntlmtraffic], Value: '0'}
-  policy: {Program: [services, svchost, lsass, mmc, tiworker, poqexec]}
+  policy: {Program: [services, svchost, lsass, mmc, tiworker, poqexec], ProgramFolder: protected}
   condition: weakened and not policy
 ---
 name: windows-hive-saved
@@ -209,6 +214,7 @@ detection:
   - {Tool: [copy, xcopy, robocopy, copy-item, esentutl, invoke-ninjacopy, 'rawcopy*', print, extrac32], Arguments|re: '\\config\\(regback\\)?(sam|security)$'}
   - Command|re: '(shadowcopy|@gmt-)\S{0,60}\\config\\(sam|security|system)\b'
   - Tool: [invoke-powerdump, get-passhashes, get-lsasecret]
+  - {Tool: [certutil, get-content, type, 7z, rar, makecab, expand], Arguments|re: '\\config\\(regback\\)?(sam|security)$'}
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
   - Path|re: '\\(temp|public|desktop|downloads|programdata)\\sam([-_]20[\d-]+)?$'
@@ -231,7 +237,7 @@ detection:
   - ObjectName: [\REGISTRY\MACHINE\SAM, \REGISTRY\MACHINE\SECURITY]
   - ObjectName|endswith: [\Control\Lsa\JD, \Control\Lsa\GBG, \Control\Lsa\Skew1, \config\SAM]
   installed: {ProcessName|contains: [':\Windows\', ':\Program Files', ':\ProgramData\Microsoft\Windows Defender\', \360safe\, \huorong\]}
-  carrier: {ProcessName|contains: [\reg.exe, \powershell.exe, \rundll32.exe, \esentutl.exe, \Windows\Temp\]}
+  carrier: {ProcessName|contains: [\reg.exe, \powershell.exe, \rundll32.exe, \esentutl.exe, \Temp\, \Users\, \Windows\Tasks\]}
   condition: opened and store and (carrier or not installed)
 ---
 name: windows-secrets-dumped-remotely
@@ -375,7 +381,10 @@ detection:
     EventID: 5145
     ShareName|endswith: \C$
     RelativeTargetName|contains: [\Microsoft\Credentials\, \Microsoft\Protect\S-1-, \Microsoft\Vault\]
-  condition: command or share
+  # Compliance checks list these files without reading them.
+  listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104], PipedTo: [null, select-object, measure-object, where-object]}
+  passed_on: {PipedTo: [copy-item, get-content, select-string, foreach-object, compress-archive, get-itemproperty]}
+  condition: (command or share) and (passed_on or not listed)
 ---
 name: windows-credential-manager
 title: Passwords were read from Credential Manager
@@ -414,13 +423,17 @@ detection:
     Command|re: '\\(user data|opera stable)\\.{0,40}(login data|cookies)\b'
   - Command|contains: [\key4.db, \key3.db, \logins.json, \signons.sqlite, get-chromedump, get-foxdump, get-chromecreds, password_value from logins]
   - Command|contains|all: [--remote-debugging-port, --headless, \user data]
-  cleanup: {Command|re: '\b(del|erase|rd|rmdir|remove-item) '}
+  - {Tool: [copy, xcopy, robocopy, copy-item, esentutl], Arguments|endswith: [\cookies.sqlite, \user data\local state, \web data, \webcachev01.dat]}
+  cleanup: {Tool: [del, erase, rd, rmdir, remove-item]}
   opened: {EventID: 4663, ObjectName|endswith: &stores [\Login Data, \Network\Cookies, \key4.db, \key3.db, \logins.json, \cookies.sqlite]}
   browser:
     ProcessName|contains: [':\Program Files', \Application\, \Mozilla Firefox\, \Opera\, \QQBrowser\, \SogouExplorer\, \Windows Defender\, \360safe\, \huorong\,
       \System32\Search, \System32\svchost.exe, \Windows\explorer.exe]
   share: {EventID: 5145, ShareName|endswith: \C$, RelativeTargetName|endswith: *stores}
-  condition: (command and not cleanup) or (opened and not browser) or share
+  # A line or a script as a whole also has the names of the files that it only deletes.
+  with_cleanup: {Tools: [del, erase, rd, rmdir, remove-item], Tool: [null, cmd, powershell]}
+  dropped: {ProcessName|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
+  condition: (command and not cleanup and not with_cleanup) or (opened and (dropped or not browser)) or share
 ---
 name: windows-application-passwords
 title: The saved passwords of a remote-access or management tool were read
@@ -444,7 +457,10 @@ detection:
   - Command|contains|all: [veeambackup, password, credentials, select]
   - Command|contains|all: [mms_management_agent, encrypted_configuration]
   - Command|contains: [get-aadintsynccredentials, get-keepassdatabasekey, '[veeam.backup.common.protectedstorage]']
-  condition: (reader and store) or database
+  # Compliance checks list these files without reading them.
+  listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104], PipedTo: [null, select-object, measure-object, where-object]}
+  passed_on: {PipedTo: [copy-item, get-content, select-string, foreach-object, compress-archive, get-itemproperty]}
+  condition: ((reader and store) or database) and (passed_on or not listed)
 ---
 name: windows-password-manager-memory
 title: Code was injected into a program that holds passwords
@@ -458,7 +474,8 @@ logsource: {product: windows, category: create_remote_thread}
 detection:
   injected: {TargetImage|endswith: [\KeePass.exe, \KeePassXC.exe, \1Password.exe, \Bitwarden.exe, \mstsc.exe]}
   installed: {SourceImage|contains: [':\Program Files', \System32\csrss.exe, \Windows Defender\, \360safe\, \huorong\]}
-  condition: injected and not installed
+  dropped: {SourceImage|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
+  condition: injected and (dropped or not installed)
 ---
 name: windows-wifi-passwords
 title: Wi-Fi passwords were shown in clear
@@ -467,7 +484,7 @@ description: netsh printed or exported the keys of saved wireless networks.
 description_zh: netsh 显示或导出了已保存的无线网络口令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1555, attack.t1016.002]
 logsource: {product: windows, category: command}
 detection:
@@ -502,6 +519,7 @@ advice: Ask the user whether they did it. If not, isolate the machine, run the s
 advice_zh: 向用户核实是否本人操作。如不是，隔离主机，重复同样的搜索，并更换能搜到的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1552.001, attack.t1552.002]
 logsource: {product: windows, category: command}
 detection:
@@ -518,6 +536,8 @@ detection:
   - {Command|re: '\bdescription -(like|match)', SearchPattern|re: *secret}
   - Command|re: '\bdescription -(like|match) \*?(pass|pwd|密码|口令)'
   - {Tool: [dir, where, get-childitem], Arguments|endswith: '\*.kdbx'}
+  - {Tool: [findstr, select-string], SearchPattern|re: *secret, Arguments: [-s, -si, -is, -spin, -sim]}
+  - {Tool: [get-content, select-string], Command|contains: historysavepath}
   written: {Tool: reg, Arguments: [add, delete]}
   condition: searched and not written
 ---
@@ -548,7 +568,7 @@ advice: Ask whether the certificate was being moved or backed up. If not, revoke
 advice_zh: 核实是否在迁移或备份证书。如不是，吊销该证书并排查主机。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1552.004, attack.t1649]
 logsource: {product: windows, category: command}
 detection:
@@ -557,6 +577,7 @@ detection:
   - {Tool: export-pfxcertificate, Arguments: [-filepath, -password, -cert]}
   - {Tool: [dir, where, findstr, get-childitem], Arguments: [-s, -r, -recurse], Arguments|re: '\*\.(pfx|p12|ppk|pem)$'}
   - {Tool: [type, get-content, copy, xcopy, robocopy, copy-item], Arguments|re: '\\\.ssh\\id_(rsa|ed25519|ecdsa)$'}
+  - {Tool: [findstr, find], SearchPattern|re: '^\W*\.(key|pfx|p12|ppk)$|private key'}
   condition: command
 ---
 name: windows-credential-prompt
@@ -573,7 +594,9 @@ logsource: {product: windows, category: command}
 detection:
   asked: {Command|contains: [promptforcredential, creduipromptforwindowscredentials, 'credentialpicker]::pickasync']}
   read: {Command|contains: [getnetworkcredential(), validatecredentials(, .credentialpassword]}
-  tool: {Command|contains: [invoke-loginprompt, invoke-credentialsphish, invoke-credentialphisher, fakelogonscreen]}
+  tool:
+  - {Command|contains: [invoke-loginprompt, invoke-credentialsphish, invoke-credentialphisher, fakelogonscreen]}
+  - {Command|contains: promptforcredential, CommandSource: process}
   condition: (asked and read) or tool
 ---
 name: windows-packet-capture
@@ -585,7 +608,7 @@ advice: Ask whether someone was looking for a network fault. If not, stop the ca
 advice_zh: 核实是否有人在排查网络故障。如没有，停止抓包并保留抓包文件。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1040]
 logsource: {product: windows, category: command}
 detection:
@@ -594,6 +617,8 @@ detection:
   - {Command|startswith: ['tshark ', 'windump ', 'tcpdump '], Command|contains: ' -w '}
   - Command|contains|all: [iocontrolcode, receiveall, sockettype]
   - Command|contains: [pktmon start, add-neteventpacketcaptureprovider -]
+  - {Tool: [tshark, dumpcap, windump], Arguments: -i, ParentKind: [shell, script_host]}
+  - {Tool: pktmon, Arguments|all: [filter, add]}
   condition: started
 ---
 name: windows-dcsync

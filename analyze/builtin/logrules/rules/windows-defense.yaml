@@ -17,7 +17,8 @@ detection:
   - {Tool: [clear-eventlog, remove-eventlog]}
   - Command|contains: ['call cleareventlog', .cleareventlog(, .clearlog(]
   - {Tool: [del, erase, remove-item], Arguments|contains: \winevt\logs}
-  archive: {Command|contains: \logs\archive-}
+  - {Command|contains: ['eventlog]::delete(', '-name cleareventlog', '-methodname cleareventlog']}
+  archive: {Tool: [del, erase, remove-item], Command|re: '^[^\\]*(\\[\w]+)*\\logs\\archive-[^\\]*$'}
   condition: cleared or (command and not archive)
 ---
 name: windows-traces-removed
@@ -27,7 +28,7 @@ description: The command deletes the file system's journal, web logs, or the his
 description_zh: 命令删除了文件系统日志、Web 日志，或命令、程序运行、远程桌面连接的历史记录。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1070, attack.t1070.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -35,10 +36,16 @@ detection:
   - {Tool: fsutil, Arguments: deletejournal}
   - Arguments: -historysavestyle=savenothing
   - Tool: [del, erase, remove-item, clear-content]
-    Command|re: 'consolehost_history|historysavepath|\\prefetch\\\S*\.pf|\\logfiles\\w3svc|\\terminal server client\\cache|\\recent\\automaticdestinations'
-  - {Tool: reg, Arguments: delete, Arguments|contains: [terminal server client, \explorer\runmru]}
+    Command|re: 'consolehost_history|\\default\.rdp|\\teamviewer\S*\.log|historysavepath|\\prefetch\\\S*\.pf|\\logfiles\\w3svc|\\terminal server client\\cache|\\recent\\automaticdestinations'
+  - {DeletedKey|contains: &lists [\terminal server client, \explorer\runmru, \explorer\typedpaths, \explorer\userassist, \appcompatcache, \bam\state],
+      Execution|exists: true}
   - {Tool: remove-module, Arguments: psreadline}
-  - {EventID: 12, EventType: DeleteKey, TargetObject|endswith: \Explorer\RunMRU, Image|endswith: [\reg.exe, \powershell.exe]}
+  - {DeletedKey|contains: *lists, Program: [reg, regedit, powershell, pwsh, wscript, cscript]}
+  - {Tool: rundll32, Command|contains: [shimflushcache, baseflushappcompatcache]}
+  - {Tool: set-psreadlineoption, Command|re: '-addtohistoryhandler \{ ?(return )?\$false'}
+  - {EventID: [23, 26], TargetFilename|endswith: [\ConsoleHost_history.txt, .pf, \Default.rdp, '\u_ex*.log'], Image|endswith: [\cmd.exe,
+      \powershell.exe, \pwsh.exe]}
+  - {Tool: cmd, Command|re: '\b(ping|timeout|choice) [^&]*&+ ?(del|erase) ', ParentFolder: [shared, downloads, desktop, received]}
   condition: erased
 ---
 name: windows-audit-disabled
@@ -62,6 +69,8 @@ detection:
   - {Tool: sysmon, Command|re: ' [-/](u\b|c --)'}
   - {Tool: logman, Arguments: [stop, delete, update], Arguments|contains: [eventlog-, sysmon, defender]}
   - {Tool: [remove-etwtraceprovider, set-etwtraceprovider, stop-etwtracesession], Arguments|contains: eventlog-}
+  - {Command|re: '(\bset |\bsetx |\$env:)complus_etw(enabled|flags) ?[= ] ?0'}
+  - {Tool: [taskkill, stop-process], Arguments|re: '^(sysmon(64)?|winlogbeat|nxlog)(\.exe)?$'}
   policy:
     EventID: 4719
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
@@ -85,15 +94,19 @@ tags: [attack.t1562.002, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
   switch:
-    Key|endswith: [\enablescriptblocklogging, \enablemodulelogging, \enabletranscripting, \processcreationincludecmdline_enabled, \.netframework\etwenabled,
-      \complus_etwenabled, \complus_etwflags, '\autologger\eventlog-*\start', '\autologger\eventlog-*\enabled', '\channels\\*sysmon*\enabled',
+  - Key|endswith: [\enablescriptblocklogging, \enablemodulelogging, \enabletranscripting, \processcreationincludecmdline_enabled, \.netframework\etwenabled,
+      \complus_etwenabled, \complus_etwflags, '\autologger\eventlog-*\start', '\autologger\eventlog-*\enabled',
+      '\autologger\eventlog-*\enableproperty', '\autologger\defender*\start', '\autologger\defender*\enabled', '\channels\\*sysmon*\enabled',
       '\channels\\*powershell/operational\enabled', '\channels\\*defender/operational\enabled']
     Value: '0'
-  service: {Key|endswith: [\services\eventlog\start, \services\sysmon\start, \services\sysmon64\start, \services\sysmondrv\start], Value: ['3', '4']}
+  - {Key|endswith: '\winevt\channels\\*\enabled', Value: '0', Program: [reg, regedit]}
+  service:
+  - {Key|endswith: [\services\eventlog\start, \services\sysmon\start, \services\sysmon64\start, \services\sysmondrv\start], Value: ['3', '4']}
+  - {Key|endswith: '\sysmon instance\altitude', Program: [reg, regedit, powershell, pwsh]}
   setup_mode:
   - Key|contains: \control\minint
   - Command|re: 'new-item .{0,80}\\control\\minint'
-  managed: {Program: [svchost, tiworker, wevtutil]}
+  managed: {Program: [svchost, tiworker, wevtutil], ProgramFolder: protected}
   condition: (switch and not managed) or service or setup_mode
 ---
 name: windows-logging-service-stopped
@@ -131,7 +144,7 @@ logsource: {product: windows, category: command}
 detection:
   setting: {Tool: [set-mppreference, add-mppreference]}
   weakened:
-  - Arguments|re: '^-disable(realtime|behavior|ioav|script|blockat|intrusion)[a-z]*=(\$?true|1)$'
+  - Arguments|re: '^-(disable(realtime|behavior|ioav|script|blockat|intrusion)[a-z]*|drtm|dbm|dioavp|dscrptsc|dbaf|dips)=(\$?true|1)$'
   - Arguments|re: 'threatdefaultaction=(allow|6)$'
   - Arguments|re: '^-exclusionpath=([a-z]:|c:\\(users|windows|programdata))\\?(,|$)'
   - {Arguments: -exclusionpath, Arguments|re: '(\\temp|\\public|\\appdata|env:(te?mp|userprofile|appdata|programdata))\b'}
@@ -140,6 +153,7 @@ detection:
   - {Tool: mpcmdrun, Arguments|all: [-removedefinitions, -all]}
   - {Tool: wmic, Arguments|all: [msft_mppreference, call], Arguments: [add, set]}
   - {Tool: [dism, uninstall-windowsfeature, remove-windowsfeature], Arguments|startswith: windows-defender, Command|re: 'disable-feature|-windowsfeature'}
+  - {Tool: [invoke-cimmethod, invoke-wmimethod], Arguments: msft_mppreference}
   condition: (setting and weakened) or removed
 ---
 name: windows-defender-weakened
@@ -156,13 +170,18 @@ detection:
   defender: {Key|contains: \windows defender\}
   setting:
   - Key|endswith: [\disableantispyware, \disableantivirus, \disablerealtimemonitoring, \disablebehaviormonitoring, \disableonaccessprotection,
-      \disableioavprotection, \disablescriptscanning, \disableblockatfirstseen]
+      \disableioavprotection, \disablescriptscanning, \disableblockatfirstseen, \disableintrusionpreventionsystem, \disablescanonrealtimeenable,
+      \disableroutinelytakingaction, \disablearchivescanning, \disableenhancednotifications]
     Value: '1'
   - {Key|endswith: \features\tamperprotection, Value: ['0', '4']}
   - Key|contains: \exclusions\
-  - {Key|endswith: [\enablecontrolledfolderaccess, \enablenetworkprotection, \spynetreporting], Value: '0', Program: [reg, powershell]}
+  - {Key|endswith: [\enablecontrolledfolderaccess, \enablenetworkprotection, \spynetreporting, \puaprotection, \mpenablepus, \servicekeepalive,
+      \disallowexploitprotectionoverride, '\asr\rules\\*'], Value: '0'}
+  - Key|contains: \controlled folder access\allowedapplications\
+  - {Key|contains: defaultaction\, Value: ['6', '9']}
   other:
-  - Key|endswith: [\services\windefend\start, \services\wdfilter\start, \services\wdnissvc\start, \services\wdboot\start, \services\sense\start,
+  - Key|endswith: [\services\windefend\start, \services\wdfilter\start, \services\wdnissvc\start, \services\wdboot\start, \services\wdnisdrv\start,
+      \services\sense\start,
       \services\securityhealthservice\start]
     Value: '4'
   - {Key|endswith: \windows script\settings\amsienable, Value: '0'}
@@ -178,11 +197,16 @@ detection:
     Arguments: ['-exclusionpath=c:*', -exclusionprocess, -exclusionextension, -exclusionipaddress, -attacksurfacereductiononlyexclusions]
   - Arguments: [-attacksurfacereductionrules_actions=disabled, -attacksurfacereductionrules_actions=0]
   - {Tool: [reg, remove-item], Command|re: '(reg delete|remove-item) .{0,60}\\microsoft\\amsi\\providers'}
-  installed: {Command|contains: \program files}
-  removed: {EventID: 12, EventType: DeleteKey, TargetObject|contains: '\Microsoft\AMSI\Providers\{'}
+  - {Tool: set-mppreference, Arguments|startswith: -exclusion}
+  - {Tool: [add-mppreference, set-mppreference], Arguments: -controlledfolderaccessallowedapplications}
+  - {Tool: remove-mppreference, Arguments|startswith: [-attacksurfacereductionrules, -controlledfolderaccessprotected]}
+  - {Tool: systemsettingsadminflows, Arguments: defender, ParentKind: [shell, script_host]}
+  - {Tool: [rd, rmdir, del, remove-item], Arguments|contains: \microsoft\windows defender}
+  installed: {Tool: add-mppreference, Command|re: '^add-mppreference -exclusion\w+ [a-z]:\\program files( \(x86\))?\\[^,:]+$'}
+  removed: {DeletedKey|contains: '\microsoft\amsi\providers\{'}
   own_log: {Provider_Name: Microsoft-Windows-Windows Defender}
   reported:
-  - EventID: 5001
+  - EventID: [5001, 5010, 5012]
   - {EventID: 5007, New Value|contains: &settings [\Exclusions\, TamperProtection = 0x0, TamperProtection = 0x4, DisableBehaviorMonitoring = 0x1]}
   - {EventID: 5007, NewValue|contains: *settings}
   condition: (((defender and setting) or other or removed) and not managed) or (command and not installed) or (own_log and reported)
@@ -201,7 +225,8 @@ detection:
   product:
     Command|contains: [windefend, msmpeng, wdfilter, wdnissvc, 360tray, 360safe, 360sd, 360rp, 360ent, zhudongfangyu, hipstray, hipsdaemon, hipsmain,
       usysdiag, sysdiag, qqpcrtp, qqpctray, kxetray, kxescore, ravmond, qaxsafe, qaxentclient, edr_agent, edr_monitor, sfavsvc, safedog, yunsuo, aliyundun,
-      ekrn, ntrtscan, ccsvchst, sepmasterservice, mcshield, savservice, sophos, csfalcon, kaspersky, antivirus]
+      ekrn, ntrtscan, ccsvchst, sepmasterservice, mcshield, savservice, sophos, csfalcon, kaspersky, mcafee, sentinelagent, cylance, carbonblack,
+      cbdefense, mssense, mbamservice, crowdstrike, antivirus]
   stop:
   - Tool: [taskkill, tskill, pskill, pssuspend, ntsd, stop-process, stop-service]
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled]}
@@ -224,7 +249,7 @@ proves: none
 tags: [attack.t1204.002]
 logsource: {product: windows, service: windefend}
 detection:
-  found: {EventID: [1006, 1008, 1015, 1116, 1118, 1119]}
+  found: {EventID: [1006, 1007, 1008, 1015, 1116, 1117, 1118, 1119]}
   condition: found
 ---
 name: windows-firewall-disabled
@@ -236,16 +261,20 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并查明是哪个账号和程序所为。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.004]
 logsource: {product: windows, category: activity}
 detection:
   disabled:
-  - {Tool: netsh, Command|re: ' (adv[a-z]* set [a-z]+ (state off|firewallpolicy allowinbound)|firewall set opmode (mode ?= ?)?disable)'}
+  - {Tool: netsh, Command|re: ' (a[a-z]* set [a-z]+ (state off|firewallpolicy allowinbound)|firewall set opmode (mode ?= ?)?disable)'}
   - {Tool: netsh, Command|re: 'firewall del(ete)? rule (name=)?all$|set [a-z]+ logging droppedconnections disable'}
   - {Tool: set-netfirewallprofile, Arguments: [-enabled=false, -enabled=$false, -enabled=0, -defaultinboundaction=allow]}
   - {Tool: [sc, net], Arguments: [stop, start=disabled], Arguments|all: [mpssvc]}
   - {Command: get-netfirewallrule, PipedTo: [remove-netfirewallrule, disable-netfirewallrule]}
+  - {Tool: [netsh, new-netfirewallrule], Arguments|re: '^-?program=.*(\\users\\public\\|\\temp\\|\\windows\\tasks\\|\\perflogs\\)'}
+  - {Tool: [netsh, new-netfirewallrule], Arguments: [action=block, -action=block], Arguments|contains: [msmpeng, mssense, windefend, winlogbeat,
+      nxlog]}
+  - {Tool: [stop-service, set-service], Arguments: mpssvc, Command|contains: [stop, disabled]}
   setting:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
@@ -277,7 +306,7 @@ description: The setting turns off the firewall, the protection of LSASS, the bl
 description_zh: 该设置关闭了防火墙、LSASS 保护、驱动黑名单，或对签名、符号链接、下载文件的检查。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -290,10 +319,21 @@ detection:
   - Key|contains: [\cryptsipdllverifyindirectdata\, \cryptsipdllgetsigneddatamsg\, \providers\trust\finalpolicy\]
     Program: [reg, regedit, powershell, pwsh]
   - {Key|endswith: [\parameters\autoshareserver, \parameters\autosharewks], Value: '0', Program: [reg, powershell, pwsh], Origin: [remote_execution, web_server]}
-  links: {Command|re: 'fsutil behavior set symlinkevaluation .{0,20}r2[lr]:1'}
-  unlocked: {EventID: 12, EventType: DeleteValue, TargetObject|endswith: \Environment\__PSLockdownPolicy}
-  managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec]}
-  condition: (weakened or links or unlocked) and not managed
+  - {Key|endswith: [\lsa\limitblankpassworduse, \lsa\runaspplboot, \deviceguard\requireplatformsecurityfeatures, \credentialguard\enabled,
+      \ci\policy\verifiedandreputablepolicystate, \crashcontrol\crashdumpenabled, \windows\requiresignedappinit_dlls,
+      \apphost\enablewebcontentevaluation, \zonemap\protocoldefaults\http, \zonemap\protocoldefaults\https], Value: '0'}
+  - {Key|endswith: [\disablehypervisorenforcedpagingtranslation, \windows\loadappinit_dlls, \attachments\hidezoneinfoonproperties,
+      \attachments\scanwithantivirus, \mrt\dontreportinfectioninformation, \schedule\configuration\enableat, \download\runinvalidsignatures],
+      Value: '1'}
+  - {Key|endswith: \explorer\smartscreenenabled, Value: 'off'}
+  - {Key|endswith: [\associations\lowriskfiletypes, \associations\modriskfiletypes], Value|contains: [.exe, .bat, .vbs, .hta]}
+  command:
+  - {Command|re: 'fsutil behavior set symlinkevaluation .{0,20}r2[lr]:1'}
+  - {Tool: set-processmitigation, Arguments: -disable}
+  - {Tool: wmic, Arguments: stdregprov, Arguments|re: '^(set\w+value|createkey|delete(key|value))$'}
+  unlocked: {DeletedKey|endswith: \environment\__pslockdownpolicy}
+  managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec], ProgramFolder: protected}
+  condition: (weakened or command or unlocked) and not managed
 ---
 name: windows-office-security-weakened
 title: Office was set to run macros without asking
@@ -302,16 +342,19 @@ description: A program other than Office allowed all macros, gave them access to
 description_zh: Office 之外的程序启用了所有宏、允许访问 VBA 工程，或关闭了受保护的视图。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: registry_write}
 detection:
   weakened:
-    Key|contains: \microsoft\office\
+  - Key|contains: \microsoft\office\
     Key|endswith: [\vbawarnings, \accessvbom, \disableinternetfilesinpv, \disableattachmentsinpv, \disableunsafelocationsinpv, \security\level,
       \enableunsafeclientmailrules, \allowdde]
     Value: '1'
-  chosen: {Program: [svchost, winword, excel, powerpnt, outlook, msiexec]}
+  - {Key|contains: \microsoft\office\, Key|endswith: [\blockcontentexecutionfrominternet, \macroruntimescanscope, \pythonfunctionwarnings,
+      \filevalidation\enableonload], Value: '0'}
+  - {Key|endswith: '\trusted locations\\*\path', Value|contains: [\users\public, \temp, \downloads]}
+  chosen: {Program: [svchost, winword, excel, powerpnt, outlook, msiexec], ProgramFolder: protected}
   condition: weakened and not chosen
 ---
 name: windows-boot-protection-disabled
@@ -369,11 +412,13 @@ description: Whoever has its key can read the encrypted traffic of this machine 
 description_zh: 持有其私钥的人可以解密本机的加密流量，并为程序签名；该证书不是由安装程序添加的。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1553.004]
 logsource: {product: windows, category: command}
 detection:
-  added: {Tool: certutil, Arguments|all: [-addstore, root], ArgumentFolder: [shared, user_temp, windows_temp], ParentKind: [shell, script_host]}
+  added:
+  - {Tool: certutil, Arguments|all: [-addstore, root], ArgumentFolder: [shared, user_temp, windows_temp], ParentKind: [shell, script_host]}
+  - {Tool: [import-certificate, certmgr], Arguments|endswith: root, ArgumentFolder: [shared, user_temp, windows_temp]}
   managed: {Origin: [installer, management]}
   condition: added and not managed
 ---
@@ -421,7 +466,7 @@ proves: none
 tags: [attack.t1562.001, attack.t1204.002]
 logsource: {product: windows, service: windefend}
 detection:
-  blocked: [{EventID: 1121}, {EventID: 5013, ChangedType: Blocked}]
+  blocked: [{EventID: [1121, 1126, 1127]}, {EventID: 5013, ChangedType: Blocked}]
   # The rule that guards LSASS also stops many ordinary programs that list processes.
   routine: {ID: 9E6C4E1F-7D60-472F-BA1A-A39EF669E4B2}
   condition: blocked and not routine
@@ -475,15 +520,18 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: registry_write}
 detection:
   disabled:
     Key|endswith: [\system\disabletaskmgr, \system\disableregistrytools, \system\disablecmd, \security center\antivirusdisablenotify,
-      \security center\firewalldisablenotify, \notifications\disablenotifications, \ux configuration\notification_suppress, \explorer\hidescahealth]
+      \security center\firewalldisablenotify, \notifications\disablenotifications, \ux configuration\notification_suppress, \explorer\hidescahealth,
+      \explorer\norun, \explorer\nocontrolpanel, \explorer\nofolderoptions, \explorer\nodesktop, \system\disablechangepassword,
+      \system\disablelockworkstation, \security center\antivirusoverride, \security center\firewalloverride, \security center\updatesdisablenotify,
+      \uilockdown]
     Value: ['1', '2']
-  managed: [{Program: [svchost, mmc]}, {ProgramPath|contains: [':\program files', \windows defender\]}]
+  managed: [{Program: [svchost, mmc], ProgramFolder: protected}, {ProgramFolder: installed, Execution: null}]
   condition: disabled and not managed
 ---
 name: windows-application-control-changed
@@ -520,5 +568,72 @@ detection:
   disabled:
   - {Provider_Name: Service Control Manager, EventID: 7040, param4: [MpsSvc, BFE, wscsvc, Sense, SecurityHealthService], param3: [disabled, 已禁用, 禁用]}
   - {Key|endswith: [\services\mpssvc\start, \services\bfe\start, \services\wscsvc\start], Value: '4'}
+  - {Tool: [sc, net], Arguments: [stop, delete, start=disabled], Arguments|re: '^(bfe|wscsvc|sense|securityhealthservice)$'}
   installed: {ProgramPath|contains: [':\program files', \system32\services.exe]}
   condition: disabled and not installed
+---
+name: windows-concealing-setting
+title: A command changed a setting that hides files or restricts the user
+title_zh: 命令修改了隐藏文件或限制用户操作的设置
+description: Malware and scripts that set up a PC both do this. It counts together with other weak signs.
+description_zh: 恶意程序和装机脚本都会这样做，仅在与其他轻微迹象同时出现时才需要关注。
+level: low
+proves: none
+tags: [attack.t1112, attack.t1564.001]
+logsource: {product: windows, category: registry_write}
+detection:
+  changed:
+  - {Key|endswith: [\advanced\showsuperhidden, \parameters\autoshareserver, \parameters\autosharewks], Value: '0'}
+  - {Key|endswith: [\advanced\hidefileext, '\policies\explorer\no*', '\policies\explorer\hide*', \au\noautoupdate], Value: '1'}
+  - {Key|endswith: \advanced\hidden, Value: '2'}
+  by_command: [{Execution|exists: true}, {Program: [reg, powershell, pwsh, wscript, cscript]}]
+  condition: changed and by_command
+---
+name: windows-protective-value-deleted
+title: A registry value that protects Windows was deleted
+title_zh: 保护 Windows 的注册表项被删除
+description: Without it, a safeguard, a log or a security service falls back to being off.
+description_zh: 删除后，相应的防护措施、日志或安全服务将恢复为关闭状态。
+level: medium
+proves: none
+routine: script
+tags: [attack.t1112, attack.t1562.001]
+logsource: {product: windows, category: registry_deletion}
+detection:
+  deleted:
+  - DeletedKey|endswith: [\lsa\runasppl, \lsa\runaspplboot, \lsacfgflags, \lsa\nolmhash, \lsa\restrictanonymous, \lsa\restrictanonymoussam,
+      \lsa\restrictremotesam, \lsa\lmcompatibilitylevel, \lsa\disablerestrictedadmin, \lsa\limitblankpassworduse, \wdigest\uselogoncredential,
+      \deviceguard, \enablevirtualizationbasedsecurity, \requireplatformsecurityfeatures, \vulnerabledriverblocklistenable, \system\enablelua,
+      \system\filteradministratortoken, \system\enablesmartscreen, \processcreationincludecmdline_enabled, \features\tamperprotection,
+      \requiresecuritysignature, \control\safeboot, \safeboot\minimal, \safeboot\network, \contextmenuhandlers\epp,
+      \policies\microsoft\windows defender, \services\windefend, \services\wdfilter, \services\mpssvc, \services\sense, \services\eventlog,
+      \services\eventlog\security, \currentversion\run\securityhealth]
+  - DeletedKey|contains: [\powershell\scriptblocklogging, \powershell\modulelogging, \powershell\transcription, \deviceguard\scenarios\,
+      \windows defender exploit guard\, \windows\srpv2, \services\sysmon, \autologger\eventlog-, \autologger\defender,
+      \eventforwarding\subscriptionmanager]
+  windows: {Program: [svchost, services, tiworker, trustedinstaller, poqexec, setuphost, msiexec, msmpeng, mmc, wevtutil, ccmexec, omadmclient,
+      'sysmon*'], ProgramFolder: protected}
+  condition: deleted and not windows
+---
+name: windows-attack-reported
+title: Windows reported an attempted attack
+title_zh: Windows 自身报告了攻击尝试
+description: A part of Windows recognised an exploit, a forged ticket or a downgrade, and logged it. The attempt has usually failed, but its author has reached the host.
+description_zh: Windows 组件识别并记录了漏洞利用、伪造票据或降级攻击。该尝试通常已失败，但说明攻击者已能接触本机。
+advice: Read in the event which program, account or address it names, and examine that. Check that the host has the update for the weakness.
+advice_zh: 查看事件中记录的程序、账号或地址并加以排查，确认本机已安装相应补丁。
+level: medium
+proves: none
+tags: [attack.t1203, attack.t1210]
+logsource: {product: windows}
+detection:
+  exploit: {Provider_Name: [Microsoft-Windows-Audit-CVE, Audit-CVE], EventID: [1, 2]}
+  # These are the guards against shellcode: filters of exports and imports, and checks of the stack and the caller.
+  mitigated: {Provider_Name: Microsoft-Windows-Security-Mitigations, EventID: [14, 16, 18, 20, 22, 24]}
+  netlogon: {Provider_Name: NETLOGON, EventID: [5827, 5828]}
+  # The signature of a ticket is wrong, or a certificate belongs to another account.
+  kerberos: {Provider_Name|endswith: Kerberos-Key-Distribution-Center, EventID: [40, 41, 43]}
+  # These are a monitored pattern, a broken RPC message, a valid account that may not use Remote Desktop, and a flood.
+  audited: {Channel: Security, EventID: [4618, 4816, 4825, 5148]}
+  library: {Provider_Name: Microsoft-Windows-DHCP-Server, EventID: [1031, 1032, 1034]}
+  condition: exploit or mitigated or netlogon or kerberos or audited or library

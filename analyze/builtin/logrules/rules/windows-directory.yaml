@@ -377,7 +377,7 @@ detection:
     AttributeValue|contains: [AADCED64-746C-4633-A97C-D61349046527, 42B5FAAE-6536-11D2-AE5A-0000F87571E3, 91FBB303-0CD5-4055-BF42-E512A681B325]
   default_policy: {EventID: 5136, ObjectDN|startswith: ['CN={31B2F340-016D-11D2-945F-00C04FB984F9}', 'CN={6AC1786C-016F-11D2-945F-00C04FB984F9}']}
   file: {Path|re: '\\sysvol\\.*\\policies\\.*\\(scheduledtasks\.xml|services\.xml|(ps)?scripts\.ini)$'}
-  replication: {Program: [dfsrs, ntfrs, svchost]}
+  replication: {Program: [dfsrs, ntfrs, svchost], ProgramFolder: protected}
   command: {Command|contains: [new-gpoimmediatetask, sharpgpoabuse, ' --addcomputertask', ' --addcomputerscript', ' --addusertask']}
   condition: extension or default_policy or (file and not replication) or command
 ---
@@ -627,3 +627,36 @@ detection:
   - Command|re: 'dnscmd .{0,120}(/nonsecure|/allowupdate 1)\b'
   - Command|re: 'set-dnsserverprimaryzone .{0,160} (transferanyserver|nonsecureandsecure)\b'
   condition: opened
+---
+name: windows-base-samr-opened
+title: A user opened the account manager over the network
+level: informational
+logsource: {product: windows, category: share_access}
+detection:
+  opened: {Share: ipc$, Path: samr}
+  machine: {SubjectUserName|endswith: $}
+  condition: opened and not machine
+---
+name: windows-base-password-reset
+title: A password was reset
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  reset: {EventID: 4724}
+  condition: reset
+---
+name: windows-password-reset-remotely
+title: A password was reset over SAMR
+title_zh: 账号口令被通过 SAMR 远程重置
+description: Attack tools take over an account in this way without knowing its password. net user /domain and older ways of joining the domain do the same.
+description_zh: 攻击工具借此在不知道原口令的情况下接管账号。net user /domain 命令和旧式的加域操作也会如此。
+advice: Ask the owner of the acting account whether the reset was theirs. If not, disable both accounts and examine the source address.
+advice_zh: 向操作者账号的使用人核实。如非本人操作，停用这两个账号并排查来源地址。
+level: medium
+proves: none
+tags: [attack.t1098]
+correlation:
+  type: temporal
+  rules: [windows-base-samr-opened, windows-base-password-reset]
+  group-by: [Computer, SubjectLogonId]
+  timespan: 10s

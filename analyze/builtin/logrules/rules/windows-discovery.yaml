@@ -7,7 +7,7 @@ advice: Ask the account's owner whether they did it. If not, isolate the machine
 advice_zh: 向账号使用人核实是否本人操作。如不是，隔离主机，查明命令由哪个进程启动、随后又执行了什么。
 level: medium
 proves: intrusion victim:suspicious
-routine: script
+routine: setting
 tags: [attack.t1087.002, attack.t1069.002, attack.t1482]
 logsource: {product: windows, category: command}
 detection:
@@ -41,6 +41,8 @@ detection:
   - Command|re: '\bget-domain(user|computer|group|groupmember|gpo|trust|objectacl|policy)( -|$| ?\|)'
   - Command|re: ' --?collectionmethods? '
   - Command|contains: [' -sc trustdmp', ' -sc dclist', ' -sc admincountdmp', ' -sc computers_pwdnotreqd', ' -f objectcategory=', ' -f (objectcategory=']
+  - {Tool|startswith: adfind}
+  - {Command|re: '\bget-(net|domain)(ou|site|subnet|fileserver|dfsshare|gpolocalgroup)( -|$| ?\|)', CommandSource: process}
   program:
   - Program: &tools [sharphound, adfind, sharpview, rusthound, soaphound, snaffler, adrecon]
   - OriginalProgram: *tools
@@ -56,7 +58,7 @@ description: The query lists service accounts, administrators, or accounts with 
 description_zh: 查询列出了服务账号、管理员，或配置了委派、不要求预身份验证的账号，通常是 Kerberos 攻击的前奏。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1087.002, attack.t1558.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -77,7 +79,7 @@ description: The file lists the domain's accounts, groups and computers, often w
 description_zh: 导出的文件列出了域内的账号、组和计算机，其中常有写在描述里的口令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1087.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
@@ -186,7 +188,7 @@ advice: Find out what started the command. If it was not an administrator or an 
 advice_zh: 查明命令由哪个进程启动。如不是管理员或资产管理软件，隔离主机。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1518.001]
 logsource: {product: windows, category: command}
 detection:
@@ -209,7 +211,7 @@ advice: Ask the DNS administrator. Allow zone transfers only to your own DNS ser
 advice_zh: 向 DNS 管理员核实。只允许向本单位的 DNS 服务器传送区域。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1018, attack.t1590.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -245,6 +247,7 @@ detection:
   - Command|re: 'for /l .{0,40}\bdo .{0,20}(nslookup|nbtstat|net view|net use) .{0,40}\d+\.\d+\.%'
   - {Command|contains: tcpclient, Command|re: '\b\d{1,4}\.\.\d{3,5}\)? ?(\||\{).{0,160}tcpclient'}
   - {CommandSource: process, Arguments: [-ss, -st, -sv, -sn, -pn, '-p=*,*'], Arguments|re: '^\d+\.\d+\.\d+\.\d+/(16|24)$'}
+  - {Tool: [nmap, zenmap, naabu, rustscan, nimscan, gogo], CommandSource: process, Arguments|re: '^\d+\.\d+\.\d+\.[\d*]'}
   condition: scan
 ---
 name: windows-base-discovery-command
@@ -336,7 +339,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1087.002, attack.t1069.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
@@ -432,7 +435,7 @@ title: A user opens an account or a group through the SAM protocol
 level: informational
 logsource: {product: windows, service: security}
 detection:
-  opened: {EventID: 4661, ObjectType: [SAM_USER, SAM_GROUP], SubjectUserSid|startswith: [S-1-5-21-, S-1-5-7]}
+  opened: {EventID: 4661, ObjectType: [SAM_USER, SAM_GROUP, SAM_ALIAS], SubjectUserSid|startswith: [S-1-5-21-, S-1-5-7]}
   machine: {SubjectUserName|endswith: $}
   condition: opened and not machine
 ---
@@ -571,7 +574,8 @@ detection:
   # The attributes are unixUserPassword, msPKIDPAPIMasterKeys and msPKIAccountCredentials.
   read:
     EventID: 4662
-    Properties|contains: [612cb747-c0e8-4f92-9221-fdd5f15b550d, b3f93023-9239-4f7c-b99c-6745d87adbc2, b8dfa744-31dc-4ef1-ac7c-84baf7ef9da7]
+    Properties|contains: [612cb747-c0e8-4f92-9221-fdd5f15b550d, b3f93023-9239-4f7c-b99c-6745d87adbc2, b8dfa744-31dc-4ef1-ac7c-84baf7ef9da7,
+      unixUserPassword, msPKIDPAPIMasterKeys, msPKIAccountCredentials]
   machine: {SubjectUserName|endswith: $}
   condition: read and not machine
 ---
@@ -735,11 +739,30 @@ description: A command asked another machine for its processes, services or acco
 description_zh: 命令查询了其他主机的进程、服务或账号，入侵者借此挑选下一个目标。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1047, attack.t1057, attack.t1007]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   asked: {Tool: wmic, Arguments|startswith: -node=, Arguments: [process, service, useraccount, group, qfe, share, startup]}
   changes: {Arguments: call}
   routine: [{Origin: [management, scheduler]}, {ParentFolder: installed}]
   condition: asked and not changes and not routine
+---
+name: windows-defences-listed
+title: The firewall, the updates or the protection of a Windows host were listed
+title_zh: Windows 主机的防火墙、补丁或防护配置被查询
+description: Administrators do this too. It counts together with other weak signs.
+description_zh: 管理员也会这样做，仅在与其他轻微迹象同时出现时才需要关注。
+level: low
+proves: none
+tags: [attack.t1518.001, attack.t1016]
+logsource: {product: windows, category: command}
+detection:
+  listed:
+  - {Tool: netsh, Command|re: '^netsh (a|f)[a-z]* (firewall )?(sh|dump)'}
+  - {Tool: wmic, Arguments: qfe}
+  - {Tool: [get-mppreference, get-mpthreat, get-applockerpolicy], CommandSource: process}
+  - {Tool: [get-ciminstance, get-wmiobject], Arguments|contains: antivirusproduct}
+  - {Tool: whoami, Arguments: [-priv, -all]}
+  agent: [{Origin: [management, installer]}, {ParentFolder: installed, User|endswith: \SYSTEM}]
+  condition: listed and not agent

@@ -26,7 +26,9 @@ detection:
   - Image|contains: [\Kingsoft\, \WPS Office\, \Tencent\, \Sogou, \Baidu\, \360se, \secoresdk\, \DingDing\, \Adobe\, \Foxit, \Zoom\]
   - Program: [werfault, dw20]
   roaming: {ProgramPath|contains: \appdata\roaming\}
-  condition: ((office and (shell or dropped or roaming)) or equation_editor) and not own
+  chained: {Command|re: '[&|;]|https?:| -enc'}
+  everybodys: {ProgramFolder: [shared, windows_temp]}
+  condition: ((office and (shell or dropped or roaming)) or equation_editor) and (chained or everybodys or not own)
 ---
 name: windows-office-drops-code
 title: An office program wrote a program or a script
@@ -73,7 +75,8 @@ detection:
   shell: {Program: cmd}
   internet_explorer: {ParentProgram: iexplore}
   own: {Command|contains: [\program files, get-appxpackage, get-ciminstance, get-wmiobject, ' -skip true -path ']}
-  condition: (((mail or other) and script) or ((mail or internet_explorer) and shell)) and not own
+  fetches: {Command|contains: ['http:', 'https:', ' -enc', invoke-expression]}
+  condition: (((mail or other) and script) or ((mail or internet_explorer) and shell)) and (fetches or not own)
 ---
 name: windows-pasted-command
 title: A command that fetches code was entered in the Run dialog
@@ -97,11 +100,12 @@ description: The script lies where attachments and downloads are kept, is encode
 description_zh: 脚本位于附件、下载或临时目录，或经过编码、伪装成文档，钓鱼攻击常投递这类脚本。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1059.005, attack.t1059.007, attack.t1204.002]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   host: {Tool: [wscript, cscript]}
-  folder: {ArgumentFolder: [downloads, user_temp, shared, received]}
+  folder: {ArgumentFolder: [downloads, user_temp, windows_temp, shared, received]}
   loose: {Command|re: '\\(programdata|appdata\\(roaming|local))\\[^\\]+\.(vb[se]|jse?|wsf)\b'}
   disguised:
   - Command|endswith: [.jse, .vbe]
@@ -220,6 +224,8 @@ detection:
   - {Disguises: variables, CommandLine|re|i: '(%[a-z]+:~ *-?\d+, *1%.{0,4}){2}'}
   - {CommandLine|contains: ':~', CommandLine|re|i: '\bfor\b.{0,400}\bset\b.{0,40}![a-z_0-9]+:~ *%+[a-z], *1!'}
   - Command|contains: '/../../../*/system32/'
+  - {Program: cmd, Command|re: '^cmd (/[ckr] )*(cmd )?< ?\S'}
+  - {CommandLine|contains: [ˣ, ˪, ˢ, ⠀]}
   condition: shell and disguise
 ---
 name: windows-attack-framework
@@ -346,6 +352,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1105, attack.t1059.005]
 logsource: {product: windows, category: file_write}
 detection:
@@ -366,7 +373,7 @@ description_zh: Python、Node.js、Perl 或 PHP 执行的代码会解码或下�
 level: medium
 proves: none
 tags: [attack.t1059.006, attack.t1059.007, attack.t1027]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   inline: {ToolKind: interpreter, Arguments: [-c, -e, -r]}
   code:
@@ -374,3 +381,45 @@ detection:
   - Command|contains|all: [socket, connect(, subprocess]
   - Command|contains|all: [child_process, .connect(]
   condition: inline and code
+---
+name: windows-attack-tool-named
+title: A program or a script has the name of a well-known attack tool
+title_zh: 程序或脚本使用了知名攻击工具的名称
+description: The name of the file, its version information or the name of a function belongs to a tool for intrusions.
+description_zh: 文件名、版本信息或函数名与某款入侵工具一致。
+advice: Ask whether an authorised test is under way. If not, isolate the host, keep the file, and change the passwords that were used there.
+advice_zh: 核实是否正在进行经授权的测试。如不是，隔离该主机，保留文件，并修改在该主机上使用过的口令。
+level: high
+proves: intrusion victim:suspicious
+tags: [attack.t1059, attack.t1204.002]
+logsource: {product: windows, category: activity}
+detection:
+  named:
+  - Program: &tools [rubeus, kekeo, certipy, forgecert, whisker, seatbelt, sharpup, sharpersist, sharpwmi, sharpmove, sharprdp, sharpweb, sharpsccm,
+      sharpwsus, sharplaps, sharpshares, sharpchisel, sharpevtmute, sharpimpersonation, sharpldapwhoami, sharpldapmonitor, sharpsuccessor, sharptoken,
+      sharpzerologon, sharpsecdump, sharproast, sharpedrchecker, 'kerbrute*', 'winpeas*', crackmapexec, netexec, nxc, smbmap, inveigh, coercer,
+      'krbrelay*', '*dumpert*', handlekatz, lsassy, pplblade, pplfault, pplkiller, wce, wsass, xordump, mirrordump, createminidump, physmem2profit,
+      hashcat, 'edrsilencer*', 'edr-freeze*', 'edrfreeze*', edrsandblast, backstab, sysmonquiet, sysmoneop, defendercontrol, defendnot, 'akagi*',
+      'printspoofer*', coercedpotato, printnotifypotato, runascs, selectmyparent, hivenightmare, nopac, azurehound, bloodhound, bloodyad, 'pchunter*',
+      'ligolo*', revsocks, 'dnscat*', 'meterpreter*', metsvc, msfvenom, cobaltstrike, grunthttp, gruntstager, goldenpac, ticketer, lookupsid,
+      samrdump, chromepass, iepv, passwordfox, bulletspassview, credentialsfileview, nlbrute]
+  - OriginalProgram: *tools
+  - Tool: *tools
+  function:
+  - Tool: [invoke-sharp?ound*, invoke-sharpup, invoke-sharpweb, invoke-sharpview, invoke-seatbelt, invoke-certify, 'invoke-*katz', 'invoke-*potato',
+      'invoke-*passwordspray*', 'invoke-*uacbypass*', 'invoke-poshrat*', invoke-wscriptbypassuac, invoke-zerologon, invoke-lazagne,
+      invoke-adsbackdoor, invoke-backdoorlnk, invoke-smbscanner, invoke-smbautobrute, invoke-filefinder, invoke-stealthuserhunter,
+      invoke-processhunter, invoke-checklocaladminaccess, invoke-userimpersonation, invoke-dnsexfiltrator, invoke-powerthief, invoke-runascs,
+      invoke-sqloscmd, invoke-wmimplant, invoke-netripper, start-dnscat2, winpwn, add-persistence, add-scrnsavebackdoor, add-exfiltration,
+      do-exfiltration, install-ssp, install-servicebinary, write-servicebinary, write-useraddmsi, find-pathdllhijack, find-processdllhijack,
+      find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-unquotedservice, get-serviceunquoted, get-foresttrust,
+      get-netforesttrust, get-domainforeignuser, set-domainuserpassword, set-macattribute, set-masterbootrecord, enable-duplicatetoken,
+      new-elevatedpersistenceoption, new-userpersistenceoption, copy-vss]
+  script:
+  - {Tool: [import-module, powershell, invoke-webrequest, curl],
+      Arguments|re: &scripts '(^|[\\/])(powerview|powerup(sql)?|powersploit|powermad|powercat|nishang|sharphound|privesccheck|mailsniper|winpwn|inveigh)\.ps[dm]?1$'}
+  - Tool|re: *scripts
+  - {Activity: file_write, Path|re: *scripts}
+  file: {Activity: file_write, Path|endswith: [\mimikatz.exe, \mimikatz.log, \rubeus.exe, \lazagne.exe, \sharphound.exe, \fgdump.exe, \fgexec.exe,
+      \pwdump.exe, \cachedump.exe, \wce_ccache, \wce_krbtkts, .pwdump]}
+  condition: named or function or script or file

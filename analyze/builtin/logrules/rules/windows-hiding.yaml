@@ -50,7 +50,8 @@ proves: none
 tags: [attack.t1036.003]
 logsource: {product: windows, category: command}
 detection:
-  copied: {Tool: [copy, xcopy, robocopy, copy-item], Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic)\.exe$'}
+  copied: {Tool: [copy, xcopy, robocopy, copy-item],
+      Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic|svchost|lsass|msiexec|schtasks|net1?|reg|curl|cmstp|odbcconf)\.exe$'}
   condition: copied
 ---
 name: windows-program-disguised
@@ -67,6 +68,7 @@ detection:
   - Program|endswith: [.doc, .docx, .xls, .xlsx, .ppt, .pptx, .pdf, .wps, .ofd, .rtf, .txt, .jpg, .jpeg, .png, .gif, .mp4, '     ']
   - Program|endswith: [.doc.scr, .docx.scr, .xls.scr, .xlsx.scr, .pdf.scr, .jpg.scr, .doc.com, .docx.com, .xlsx.com, .pdf.com, .pif]
   - Image|contains: "\u202E"
+  - {Program|re: '\.(docx?|xlsx?|pdf|wps|jpg)[ _\x{a0}\x{2800}]{3,}$'}
   condition: disguised
 ---
 name: windows-file-name-reversed
@@ -129,7 +131,8 @@ detection:
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, regsvr32, whoami, net, certutil, bitsadmin]}
   bare: {Command: rundll32}
   routine: {Command|contains: [\setup\scripts\, \netlogon\, \sysvol\, \program files]}
-  condition: parent and (shell or bare) and not routine
+  chained: {Command|re: '[&|;]|https?:| -enc'}
+  condition: parent and (shell or bare) and (chained or not routine)
 ---
 name: windows-dll-side-loaded
 title: A library with the name of a Windows DLL was loaded from a user's folder
@@ -145,7 +148,10 @@ detection:
     ImageLoaded|endswith: [\version.dll, \vcruntime140.dll, \bthprops.cpl, \winmm.dll, \winhttp.dll, \wininet.dll, \uxtheme.dll, \dwmapi.dll, \userenv.dll, \wtsapi32.dll, \secur32.dll,
       \cryptbase.dll, \cryptsp.dll, \sspicli.dll, \profapi.dll, \propsys.dll, \netutils.dll, \netapi32.dll, \iphlpapi.dll, \dnsapi.dll, \mpr.dll, \amsi.dll,
       \msimg32.dll, \mscoree.dll, \oleacc.dll, \dui70.dll, \duser.dll, \edputil.dll, \ntmarta.dll, \wldp.dll, \winsta.dll, \samlib.dll, \srvcli.dll, \lpk.dll,
-      \usp10.dll, \msi.dll, \dismcore.dll, \mpclient.dll, \mpsvc.dll, \wwlib.dll, \goopdate.dll, \vmtools.dll, \comctl32.dll, \wbemcomn.dll, \apphelp.dll]
+      \usp10.dll, \msi.dll, \dismcore.dll, \mpclient.dll, \mpsvc.dll, \wwlib.dll, \goopdate.dll, \vmtools.dll, \comctl32.dll, \wbemcomn.dll,
+      \apphelp.dll, \dbgcore.dll, \wer.dll, \fltlib.dll, \cabinet.dll, \credui.dll, \dpapi.dll, \ncrypt.dll, \bcrypt.dll, \mswsock.dll,
+      \textshaping.dll, \windowscodecs.dll, \wkscli.dll, \xmllite.dll, \urlmon.dll, \iertutil.dll, \mscorsvc.dll, \appvisvsubsystems64.dll,
+      \outllib.dll, \jli.dll, \wsc.dll, \vftrace.dll]
   folder: {ImageLoaded|contains: [\Users\, \ProgramData\, \Temp\, \Windows\Tasks\, \PerfLogs\, \$Recycle.Bin\]}
   signed: {Signed: 'true'}
   condition: name and folder and not signed
@@ -173,7 +179,7 @@ detection:
   planted:
   - Path|endswith: *absent
   - Path|contains: '\windows\sys*.exe.local\'
-  update: {Program: [tiworker, trustedinstaller, poqexec, setuphost, wimserv]}
+  update: {Program: [tiworker, trustedinstaller, poqexec, setuphost, wimserv], ProgramFolder: protected}
   condition: (unsigned and library) or (planted and not update)
 ---
 name: windows-timestamp-forged
@@ -190,7 +196,8 @@ detection:
   script:
   - Command|contains: [.creationtime=, .creationtime =, .creationtimeutc=, .creationtimeutc =, '::setcreationtime', -name creationtime -value]
   - {EventID: 4616, ProcessName|endswith: [\powershell.exe, \pwsh.exe, \cmd.exe]}
-  - Command|re: '\.lastwritetime(utc)? ?= ?(\d+[/-]\d|\(get-item |\[datetime\])'
+  - Command|re: '\.last(write|access)time(utc)? ?= ?(\d+[/-]\d|\(get-item |\[datetime\])'
+  - Command|re: '::setlast(write|access)time(utc)?\([^,]+, ?\d+[/-]\d'
   changed:
     Provider_Name: Microsoft-Windows-Sysmon
     EventID: 2
@@ -234,6 +241,9 @@ detection:
   - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+', CommandLine|re|i: '\.[a-z]{2,4}:[\w-]+\.exe\b'}
   - {Activity: file_write, Path|endswith: [.exe, .dll, .vbs, .js, .ps1, .bat, .hta], Path|re: '\\[^\\:]+:[^\\:]+$'}
   - Command|re: ' -stream .{0,80}\| ?(iex|invoke-expression)\b'
+  - {Tool: [set-content, add-content], Arguments|re: '^-stream=[^z$]'}
+  - {Command|contains: '::$index_allocation'}
+  - {Tool: [cmd, powershell], Input|re: '\.[a-z]{2,4}:\w'}
   condition: stream
 ---
 name: windows-file-hidden
@@ -243,11 +253,15 @@ description: Explorer does not show such a file even when it shows hidden files.
 description_zh: 即使开启了“显示隐藏的文件”也看不到这类文件，蠕虫和挖矿木马常以此隐藏自身。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1564.001]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
-  hidden: {Tool: attrib, Arguments|all: [+h, +s]}
-  code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp]}, {Arguments|contains: \windows\fonts\}]
+  hidden:
+  - {Tool: attrib, Arguments|all: [+h, +s]}
+  - {Tool: attrib, Arguments: [+h, +s], ArgumentFolder: [shared, windows_temp, user_temp]}
+  code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp, user_temp]},
+      {Arguments|contains: \windows\fonts\}]
   condition: hidden and code
 ---
 name: windows-system-file-taken-over
@@ -259,7 +273,7 @@ level: medium
 proves: none
 routine: script
 tags: [attack.t1222.001]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   tool: [{Tool: takeown}, {Tool: [icacls, cacls], Arguments: [-grant, -setowner, -deny, -g, -p, -d]}]
   file:
@@ -317,7 +331,8 @@ tags: [attack.t1036.005]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Path|endswith: [\svchost.exe, \lsass.exe, \csrss.exe, \smss.exe, \winlogon.exe, \wininit.exe, \services.exe, \spoolsv.exe, \taskhostw.exe, \dllhost.exe]
+    Path|endswith: [\svchost.exe, \lsass.exe, \csrss.exe, \smss.exe, \winlogon.exe, \wininit.exe, \services.exe, \spoolsv.exe, \taskhostw.exe,
+      \dllhost.exe, \lsm.exe, \taskhost.exe, \rundll32.exe, \conhost.exe, \wmiprvse.exe, \runtimebroker.exe]
     Path|contains: [':\users\', ':\programdata\', ':\windows\temp\', ':\temp\', ':\perflogs\']
   image: {Path|contains: [\system32\, \syswow64\, \winsxs\, \amd64_, \x86_, \wow64_]}
   condition: written and not image
@@ -329,6 +344,7 @@ description: Services load libraries from this folder as SYSTEM. Updates and ins
 description_zh: 服务会以 SYSTEM 身份从该目录加载程序库；更新和安装程序会写入此处，脚本则很少如此。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1574.001, attack.t1036.005]
 logsource: {product: windows, category: file_write}
 detection:
@@ -351,7 +367,9 @@ tags: [attack.t1036.003]
 logsource: {product: windows, category: process_creation}
 detection:
   renamed:
-    OriginalProgram: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexp, ntdsutil, esentutl, nltest, dsquery, csvde, ldifde, sc, curl]
+    OriginalProgram: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexp, ntdsutil, esentutl, nltest, dsquery, csvde, ldifde, sc, curl,
+      autoit3, autohotkey, megasync, mavinject, mavinject32, mavinject64, createdump, pingcastle, client32, winword, excel, browsercore, vmnat,
+      jusched, finger, hh, regsvcs, forfiles, taskkill, pwsh]
     Disguises: renamed
   own_name: {Program|startswith: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexplorer]}
   installed: {Image|contains: ':\Program Files'}
@@ -386,6 +404,7 @@ detection:
   stored:
   - Value|startswith: [tvqqaamaaaaeaaaa, 4d5a90000300]
   - Value|contains: ['::frombase64string(', '.downloadstring(', 'new activexobject(']
+  - Value|re: 'powershell(\.exe)?"? .{0,60}-e[a-z]* [a-z0-9+/]{40}'
   condition: stored
 ---
 name: windows-download-mark-removed
@@ -397,7 +416,7 @@ advice: Ask the user where the file came from, and keep it for analysis. If it h
 advice_zh: 向用户了解文件来源并留存文件以供分析。如文件已运行，隔离主机，并排查其他接收者。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1553.005]
 logsource: {product: windows, category: command}
 detection:

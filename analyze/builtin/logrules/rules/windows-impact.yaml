@@ -31,7 +31,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1490]
 logsource: {product: windows, category: activity}
 detection:
@@ -47,12 +47,15 @@ detection:
   - {Tool: del, Arguments: -s, Arguments|endswith: ['\*.vhd', '\*.bkf', '\*.vbk']}
   - {Key|endswith: [\systemrestore\disablesr, \systemrestore\disableconfig], Value: '1'}
   - {Channel: Application, Provider_Name: Microsoft-Windows-Backup, EventID: 524}
+  - {Tool: bcdedit, Arguments: [-delete, -import]}
+  - {Tool: [del, remove-item, rd, rmdir], Arguments|contains: [\system volume information, \windowsimagebackup]}
+  - {Key|endswith: [\services\vss\start, \services\wbengine\start], Value: '4'}
   routine:
   - Arguments: [-oldest, -deleteoldest, -keepversions, -maxsize=unbounded]
   - ProgramPath|endswith: ':\windows\system32\svchost.exe'
   - ParentImage|endswith: ':\$WINDOWS.~BT\Sources\SetupHost.exe'
   # The rule windows-backups-destroyed reports these.
-  everything: {Arguments: [-all, -keepversions=0]}
+  everything: {Tool: [vssadmin, wbadmin], Arguments: [-all, -keepversions=0]}
   condition: weakened and not routine and not everything
 ---
 name: windows-step-data-service-stopped
@@ -121,7 +124,7 @@ logsource: {product: windows, category: activity}
 detection:
   wiped:
   - {Tool: cipher, Arguments: -w}
-  - {Tool: sdelete, Arguments: [-s, -z, -c, -r]}
+  - {Tool: sdelete, Arguments: [-s, -z, -c, -r, -p, -accepteula]}
   - {Tool: fsutil, Arguments: setzerodata}
   - {Tool: format, Arguments|all: ['?:', -y]}
   - {Tool: clear-disk, Arguments|all: [-removedata, -confirm=$false]}
@@ -139,7 +142,7 @@ detection:
     Path|re:
     - '\\[^\\]*((how|help|read|to).{0,8}(decrypt|recover|restore|unlock)|(decrypt|recover|restore|unlock).{0,12}(files|data|instruction))[^\\]*$'
     - '\\[^\\]*(files.{0,8}encrypted|ransom|解密|勒索|恢复文件)[^\\]*$'
-  copier: {Program: [explorer, msiexec, tiworker, winrar, 7zg, robocopy, git]}
+  copier: {Program: [explorer, msiexec, tiworker, winrar, 7zg, robocopy, git], ProgramFolder: protected}
   condition: name and wording and not copier
 ---
 name: windows-ransom-notes

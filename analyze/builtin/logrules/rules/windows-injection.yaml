@@ -23,7 +23,8 @@ detection:
     SourceImage|endswith: [\System32\csrss.exe, \System32\wininit.exe, \System32\services.exe, \System32\winlogon.exe, \System32\dwm.exe, \System32\svchost.exe,
       \wbem\WmiPrvSE.exe]
   debugger: {StartFunction: [DbgUiRemoteBreakin, CtrlRoutine, EtwpNotificationThread, RtlpQueryProcessDebugInformationRemote]}
-  condition: (script_host or stray or (start and not installed and not windows)) and not debugger
+  dropped: {SourceImage|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
+  condition: (script_host or stray or (start and (dropped or not installed) and not windows)) and not debugger
 ---
 name: windows-injected-code-opens-process
 title: Code that belongs to no file opened another process
@@ -41,7 +42,9 @@ detection:
   creation: {CallTrace|contains: '\kernel32.dll+'}
   installed: {ProgramPath|contains: [':\program files', \windows defender\, \360\, \huorong\, \appdata\local\programs\]}
   itself: {Program|fieldref: TargetProgram}
-  condition: (direct or (opened and not runtime and not creation)) and not installed and not itself
+  # Anybody can name a folder after a vendor in these places.
+  dropped: {ProgramFolder: [shared, user_temp, windows_temp, downloads, desktop, received]}
+  condition: (direct or (opened and not runtime and not creation)) and (dropped or not installed) and not itself
 ---
 name: windows-system-process-opened
 title: A script or a stray program opened a system process to change it
@@ -74,7 +77,8 @@ logsource: {product: windows, category: process_tampering}
 detection:
   replaced: {Type|startswith: Image is}
   installed: {Image|contains: [':\Program Files', \AppData\Local\Programs\, \Application\, \Kingsoft\, \wbem\WMIADAP.exe, <unknown process>]}
-  condition: replaced and not installed
+  dropped: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
+  condition: replaced and (dropped or not installed)
 ---
 name: windows-empty-host-process
 title: A Windows program was started with nothing to do

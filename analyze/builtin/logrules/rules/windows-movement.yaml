@@ -109,7 +109,7 @@ tags: [attack.t1021.002, attack.t1090.001]
 logsource: {product: windows, category: activity}
 detection:
   pipe:
-  - PipeName|re|i: &names '^\\?(msse-\d+-server|(msagent|status)_[0-9a-f]{2,4}|postex_(ssh_)?[0-9a-f]{4}|gruntsvc)$'
+  - PipeName|re|i: &names '^\\?(msse-\d+-server|(msagent|status)_[0-9a-f]{2,4}|postex_(ssh_)?[0-9a-f]{4}|gruntsvc|(mypipe-[fh]|windows\.update\.manager|(ntsvcs|scerpc|wkssvc|spoolss)_?|dsernamepipe|searchtextharvester|win_svc|fullduplex_|msrpc_)[0-9a-f]{2,4}|mojo\.5688\.8052\.\d{17,18}[0-9a-f]{2}|demon_pipe|jaccdpqnvbrrxlaf|imposecost|imposingcost|(rogue|juicy|god|coerced)potato.*|coerced\\.*|meterpreter.*|isapi_(http|dg2?)|sdlrpc|lsassw|comnap|atctl|userpipe|iehelper|winsession|pcheap_reuse|svcctl_[a-z]+)$'
   - {ShareName|endswith: \IPC$, RelativeTargetName|re|i: *names}
   condition: pipe
 ---
@@ -204,7 +204,9 @@ logsource: {product: windows, category: activity}
 detection:
   added: {EventID: 5142, ShareLocalPath: ['C:', 'C:\', 'C:\Windows', 'C:\Windows\System32', 'C:\Windows\Temp']}
   built_in: {ShareName|endswith: [\C$, \ADMIN$]}
-  command: {Command|re: '\bnet1? share \S+=c:(\\(windows)?)?( |$)'}
+  command:
+  - {Command|re: '\bnet1? share \S+=c:(\\(windows)?)?( |$)'}
+  - {Tool: new-smbshare, Arguments: ['-path=c:', '-path=c:\', '-path=c:\windows']}
   condition: (added and not built_in) or command
 ---
 name: windows-remote-startup-file
@@ -250,8 +252,11 @@ detection:
   - {Tool: winrs, Arguments: [-r, -remote]}
   - Command|re: 'winrm\S* i(nvoke)? create wmicimv2'
   - {Tool: invoke-command, Arguments: [-computername, -cn, -session], Command|re: '\{ ?(whoami|net user|invoke-expression|cmd /c|powershell -)'}
+  - {Tool: [invoke-command, enter-pssession], Arguments: [-computername, -cn], CommandSource: process, Arguments|all: [-credential]}
   registry: {Tool: reg, Arguments: add, Arguments|re: '^\\\\.*\\(run|runonce|services|image file execution options)\b'}
-  remote_shell: {CommandSource: process, Arguments|re: '^\\\\[\w.,-]+$', Command|re: ' [-/]([sc]|u \S+ .*[-/]p \S+|p \S+ .*[-/]u \S+) '}
+  remote_shell:
+  - {CommandSource: process, Arguments|re: '^\\\\[\w.,-]+$', Command|re: ' [-/]([sc]|u \S+ .*[-/]p \S+|p \S+ .*[-/]u \S+) '}
+  - {Tool: psexec, Arguments|startswith: ['\\\\', '@'], Arguments|re: '(^|\\)(cmd|powershell)(\.exe)?$'}
   query: {Tool: [psinfo, pslist, psloglist, psloggedon, psshutdown, net, dir, shutdown]}
   condition: service or task or wmi or winrm or registry or (remote_shell and not query)
 ---
@@ -294,7 +299,8 @@ detection:
       nltest, hostname, ipconfig, systeminfo, tasklist, netstat, quser, vssadmin, ntdsutil, wmic, curl, installutil, notepad, calc]
   - Image|contains: [\Users\, \Temp\, \PerfLogs\]
   management: {CommandLine|contains: [\ccm\, \ccmcache\, \ccmsetup\, ':\Program Files', \DismHost.exe]}
-  condition: started and child and not management
+  chained: {Command|re: '[&|;] |https?:| -enc'}
+  condition: started and child and (chained or not management)
 ---
 name: windows-winrm-started-program
 title: A program was started through WinRM
@@ -324,7 +330,7 @@ tags: [attack.t1021.003]
 logsource: {product: windows, category: activity}
 detection:
   console: {ParentProgram: mmc, ParentCommandLine|contains: -Embedding}
-  console_itself: {Program: [mmc, werfault]}
+  console_itself: {Program: [mmc, werfault], ProgramFolder: protected}
   office: {ParentProgram: [excel, outlook, visio], ParentCommandLine|contains: -Embedding, Program: [cmd, powershell, mshta, wscript, cscript, regsvr32]}
   html_application: {Program: mshta, Command|endswith: ' -embedding'}
   called: {EventID: 3, Initiated: 'false', Protocol: tcp, Image|endswith: [\explorer.exe, \mmc.exe, \mshta.exe, \excel.exe]}
@@ -408,6 +414,8 @@ detection:
   - {EventID: 4624, LogonType: 10, IpAddress: &loopback ['127.*', '::1']}
   - {EventID: 1149, Param3: ['127.*', '::1', '::%16777216']}
   - {EventID: [21, 25], Channel|contains: TerminalServices, Address: ['127.*', '::1', '::%16777216']}
+  - {EventID: 131, Channel|contains: RdpCoreTS, ClientIP|startswith: ['127.', '[::1]']}
+  - {EventID: [4778, 4779], ClientAddress: *loopback}
   connection:
   - {EventID: 5156, DestPort: 3389, DestAddress: *loopback}
   - {EventID: 5156, SourcePort: 3389, SourceAddress: *loopback}
@@ -434,7 +442,7 @@ detection:
   - {Command|contains: 'tscon ', CommandSource: [service, task]}
   - Command|contains|all: ['/shadow:', /noconsentprompt]
   setting: {Key|endswith: \terminal services\shadow, Value: ['2', '4']}
-  policy: {Program: svchost}
+  policy: {Program: svchost, ProgramFolder: protected}
   condition: as_system or command or (setting and not policy)
 ---
 name: windows-rdp-opened
@@ -446,7 +454,7 @@ advice: Ask whether an administrator did it on purpose. If not, restore the sett
 advice_zh: 核实是否为管理员的计划内操作。如不是，恢复该设置，并核查此后的远程桌面登录。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1021.001, attack.t1112]
 logsource: {product: windows, category: activity}
 detection:
@@ -454,7 +462,8 @@ detection:
   - Key|endswith: [\fdenytsconnections, \fsinglesessionperuser, \rdp-tcp\userauthentication, \rdp-tcp\securitylayer, \lsa\disablerestrictedadmin]
     Value: '0'
   - Key|endswith: [\rdp-tcp\portnumber, \termservice\parameters\servicedll]
-  windows_itself: {Program: [svchost, services, 'systemproperties*', 'systemsettings*', mmc, tiworker, poqexec, setuphost]}
+  - {Key|endswith: [\winlogon\allowmultipletssessions, \fallowunsolicited, \fallowunsolicitedfullcontrol], Value: '1'}
+  windows_itself: {Program: [svchost, services, 'systemproperties*', 'systemsettings*', mmc, tiworker, poqexec, setuphost], ProgramFolder: protected}
   command:
   - Command|re: 'setallowtsconnections[ (]1'
   - Command|re: '\b(takeown|icacls|copy|move|ren) .{0,120}termsrv\.dll'
@@ -487,7 +496,7 @@ advice: Ask whether an administrator did it on purpose. If not, switch the servi
 advice_zh: 核实是否为管理员的计划内操作。如不是，关闭该服务，并核查此后的网络登录。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1021.004, attack.t1021.006]
 logsource: {product: windows, category: activity}
 detection:
@@ -741,7 +750,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.004, attack.t1021]
 logsource: {product: windows, category: activity}
 detection:
@@ -853,3 +862,38 @@ detection:
   writer: [{Program: [cmd, powershell, wscript, cscript, mshta, rundll32]}, {ProgramPath|contains: [\appdata\roaming\, \users\public\, \programdata\]}]
   script: {Program: [wscript, mshta], Path|endswith: [.lnk, .vbs, .vbe, .js], Path|re: '^[d-z]:\\[^\\]+$'}
   condition: (autorun and writer) or script
+---
+name: windows-base-rdp-connection
+title: Remote Desktop accepted a connection
+level: informational
+logsource: {product: windows}
+detection:
+  accepted: {Channel|contains: RdpCoreTS, EventID: 131}
+  # A client adds two of these to each session.
+  datagrams: {ConnType: UDP}
+  condition: accepted and not datagrams
+---
+name: windows-base-rdp-listener
+title: The listener of Remote Desktop received a connection
+level: informational
+logsource: {product: windows}
+detection:
+  received: {Channel|contains: RemoteConnectionManager, EventID: 261}
+  condition: received
+---
+name: windows-rdp-flood
+title: Remote Desktop received a flood of connections
+title_zh: 远程桌面在短时间内收到大量连接
+description: Tools that guess passwords or try exploits open a connection for each attempt. A busy terminal server may reach this rate after an outage.
+description_zh: 口令猜测和漏洞利用工具每尝试一次就建立一个连接。繁忙的终端服务器在断网恢复后也可能出现这种情况。
+advice: Find the addresses in the events 131, block those that are unknown, and check whether a login from them succeeded.
+advice_zh: 从事件 131 中查明来源地址，封禁不明来源，并核查其是否登录成功。
+level: medium
+proves: none
+tags: [attack.t1110, attack.t1021.001]
+correlation:
+  type: event_count
+  rules: [windows-base-rdp-connection, windows-base-rdp-listener]
+  group-by: [Computer, EventID]
+  timespan: 1m
+  condition: {gte: 12}

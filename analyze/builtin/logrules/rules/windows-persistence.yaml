@@ -60,12 +60,14 @@ detection:
       \windows\fonts\, powershell, wscript, cscript, .vbs, .vbe, .jse, .wsf, .hta, .bat, .pif]
   - Value|re: '(:|\\programdata|\\appdata\\(roaming|local)|%appdata%)\\[^\\]+\.(exe|dll|js|cmd)\b'
   - Value|re: 'rundll32(.*\\(appdata|programdata)\\|(\.exe)?\W* [\w-]+\.dll,(start|run|main|#\d+)$)'
+  - ProgramFolder: [shared, received]
   installed: {Value|re: '^"?([a-z]:\\program files|%programfiles|([a-z]:\\windows\\system32\\)?ctfmon)'}
   # Installers clean up after the next restart.
-  cleanup: {Key|contains: \runonce\, Value|contains: [' del ', ' rmdir ', ' rd ', delnoderundll32, \package cache\, /burn.runonce]}
+  cleanup: {Key|contains: \runonce\,
+      Value|re: '^(\S*cmd(\.exe)?"? (/\w )+"?(del|rmdir|rd) |\S*rundll32\S* \S*advpack\.dll,delnoderundll32|"?[a-z]:\\[^&|]*\\package cache\\)[^&|]*$'}
   key_only: {EventID: 12}
   rare_key: {Key|contains: [\policies\explorer\run\, \currentversion\runonceex\], Value|contains: \}
-  policy: {Program: [svchost, msiexec, tiworker]}
+  policy: {Program: [svchost, msiexec, tiworker], ProgramFolder: protected}
   condition: (run and unusual and not installed and not cleanup and not key_only) or (rare_key and not policy)
 ---
 name: windows-startup-folder
@@ -106,7 +108,7 @@ detection:
     Key|endswith: [\winlogon\shell, \winlogon\userinit, \winlogon\taskman, \winlogon\appsetup, \winlogon\ginadll, \winlogon\notify\\*\dllname,
       \policies\system\shell, \winlogon\mpnotify]
     Value|re: '[a-z]'
-  standard: {Value|re: '^(([a-z]:\\windows\\)?explorer(\.exe)?|(\S+\\system32\\)?userinit(\.exe)?|sihost\.exe|usrlogon\.cmd),?$'}
+  standard: {Value|re: '^(([a-z]:\\windows\\)?explorer(\.exe)?|(([a-z]:\\windows|%systemroot%|%windir%)\\system32\\)?userinit(\.exe)?|sihost\.exe|usrlogon\.cmd),?$'}
   condition: changed and not standard
 ---
 name: windows-logon-hook
@@ -125,10 +127,12 @@ detection:
       \command processor\autorun, \rdp-tcp\initialprogram, \rdpwd\startupprograms]
     Value|re: '[a-z]'
   shared_with_software:
-    Key|endswith: [\installed components\\*\stubpath, \desktop\scrnsave.exe, \desktop\scrnsave, \scripts\logon\\*\script, \scripts\startup\\*\script]
+  - Key|endswith: [\installed components\\*\stubpath, \desktop\scrnsave.exe, \desktop\scrnsave, \scripts\logon\\*\script, \scripts\startup\\*\script]
     Value|contains: [\users\, \programdata\, \temp\, cmd.exe, 'cmd /', powershell, wscript, mshta]
+  - {Key|endswith: [\installed components\\*\stubpath, \desktop\scrnsave.exe], Value|contains: \, Execution: started}
   false_screensaver: {Key|contains: \desktop\scrnsave, Value|endswith: [.exe, .bat, .cmd]}
-  standard: [{Value: [rdpclip, 'chcp *', '*conda_hook*']}, {Program: [svchost, tiworker]}, {Value|contains: \kingsoft\}]
+  standard: [{Value|re: '^(rdpclip|chcp \d+( ?> ?nul)?|[^&|]*\\conda_hook\.bat"?)$'}, {Program: [svchost, tiworker], ProgramFolder: protected},
+      {Value|contains: \kingsoft\}]
   condition: (hook or shared_with_software or false_screensaver) and not standard
 ---
 name: windows-debugger-hijack
@@ -148,7 +152,7 @@ detection:
     Key|endswith: [\image file execution options\\*\debugger, \image file execution options\\*\verifierdlls, \silentprocessexit\\*\monitorprocess,
       \windows error reporting\hangs\debugger, \reflectdebugger]
     Value|re: '[a-z]'
-  tool: {Value|contains: [vsjitdebugger, windbg, procexp, systeminformer, notepad++, notepad2, notepad3, vrfcore.dll]}
+  tool: {Value|re: '^"?(([a-z]:\\(program files|windows\\system32|tools)[^"&|]*|[d-z]:[^"&|]*)\\)?(vsjitdebugger|windbg|procexp|systeminformer|notepad(\+\+|2|3)|vrfcore\.dll)'}
   condition: hijack and not tool
 ---
 name: windows-sticky-keys
@@ -215,7 +219,7 @@ tags: [attack.t1546.010, attack.t1546.009]
 logsource: {product: windows, category: registry_write}
 detection:
   library: {Key|contains: [\windows\appinit_dlls, \session manager\appcertdlls\], Value|re: '[a-z]'}
-  known: {Value|contains: [\nvinit, \citrix\]}
+  known: {Value|re: '^([a-z]:\\(windows\\sys|progra(m files|~[12]))[^,:]*\\(nvinit|citrix\\)[^,:]*,? ?)+$'}
   condition: library and not known
 ---
 name: windows-shim-installed
@@ -231,7 +235,7 @@ detection:
   command: {Activity: process_creation, Program: sdbinst, Command|contains: .sdb}
   registered: {Key|contains: [\appcompatflags\custom\, \appcompatflags\installedsdb\\*\databasepath]}
   file: {Activity: file_write, Path|contains: \windows\apppatch\custom, Path|endswith: .sdb}
-  installer: [{ParentProgram: msiexec}, {Program: [msiexec, tiworker, setuphost]}, {Command|contains: [' -u ', ' /u ', \program files]}]
+  installer: [{ParentProgram: msiexec}, {Program: [msiexec, tiworker, setuphost], ProgramFolder: protected}, {Command|contains: [' -u ', ' /u ', \program files]}]
   # The command line of sdbinst tells more than its writes do.
   own_write: {Program: sdbinst, Activity: [registry_write, file_write]}
   windows_program: {Key|re: '\\custom\\(svchost|services|explorer|winlogon|lsass|spoolsv|utilman|sethc|osk|cmd)\.exe\\'}
@@ -244,6 +248,7 @@ description: Programs that use the class now load the other code. A user's own r
 description_zh: 使用该组件的程序此后会加载被指定的代码。用户级的注册信息优先于系统的注册信息。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1546.015]
 logsource: {product: windows, category: registry_write}
 detection:
@@ -274,7 +279,7 @@ detection:
   added:
   - Command|re: '\bnetsh add helper '
   - {Key|startswith: hklm\software\microsoft\netsh\, Value|contains: .dll}
-  windows: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec]}
+  windows: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec], ProgramFolder: protected}
   condition: added and not windows
 ---
 name: windows-system-extension
@@ -288,13 +293,18 @@ tags: [attack.t1547.003, attack.t1547.010, attack.t1547.012]
 logsource: {product: windows, category: registry_write}
 detection:
   extension:
-    Key|endswith: [\w32time\timeproviders\\*\dllname, \print\monitors\\*\driver, \print processors\\*\driver, \winsock2\parameters\autodialdll,
+  - Key|endswith: [\w32time\timeproviders\\*\dllname, \print\monitors\\*\driver, \print processors\\*\driver, \winsock2\parameters\autodialdll,
       \session manager\bootexecute, \session manager\setupexecute, \telemetrycontroller\\*\command, \accessibility\ats\\*\startexe,
       \contentindex\language\\*\dlloverridepath, \lsaextensionconfig\lsasrv\extensions, \services\ntds\lsadbextpt, \services\ntds\directoryserviceextpt,
-      \dhcpserver\parameters\calloutdlls, \msdtc\mtxoci\oracleocilibpath, \terminal server\addins\\*\path, \htmlhelp author\location]
+      \dhcpserver\parameters\calloutdlls, \msdtc\mtxoci\oracleocilibpath, \terminal server\addins\\*\path, \htmlhelp author\location,
+      \control\bootverificationprogram\imagepath, \session manager\execute, \session manager\s0initialcommand, \safeboot\alternateshell,
+      \gpextensions\\*\dllname, \routermanagers\ip\dllpath, \microsoft\wab\dllpath, \provisioning\commands\\*\commandline,
+      \aedebugprotected\protecteddebugger, \terminal server client\clxdllpath]
     Value|re: '[a-z]'
+  - {Key|contains: [\control panel\cpls\, \shellserviceobjectdelayload\, \explorer\sharedtaskscheduler\, \packagedappxdebug\], Value|exists: true,
+      Program: [reg, powershell, pwsh, wscript, cscript]}
   standard: {Value|endswith: [\w32time.dll, \vmictimeprovider.dll, \vmwtimeprovider.dll, \rasadhlp.dll, 'autochk \*', binary data]}
-  installer: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec, drvinst, compattelrunner]}
+  installer: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec, drvinst, compattelrunner], ProgramFolder: protected}
   # The spooler registers the monitors of printer drivers, which lie in System32 and so have no path.
   printer: {Program: spoolsv, Value|re: '^[^\\]+$'}
   condition: extension and not standard and not installer and not printer
@@ -306,6 +316,7 @@ description: An add-in, a template or an Outlook setting now runs code each time
 description_zh: 加载项、模板或 Outlook 设置会在用户每次打开 Office 时运行代码。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1137]
 logsource: {product: windows, category: activity}
 detection:
@@ -313,8 +324,8 @@ detection:
     Activity: file_write
     Path|contains: [\word\startup\, \xlstart\, \microsoft\addins\, \microsoft\templates\normal.dotm, \outlook\vbaproject.otm]
     Path|endswith: [.wll, .xll, .dll, .dotm, .dot, .xla, .xlam, .xlsm, .xlsb, .xls, .ppam, .otm]
-  usual_writer: [{Program: [winword, excel, powerpnt, outlook, wps, et, msiexec, svchost, system, share]},
-    {ProgramPath|contains: ':\program files'}]
+  usual_writer: [{Program: [wps, et, system, share]}, {Program: [msiexec, svchost], ProgramFolder: system},
+    {ProgramFolder: installed, Execution: null}]
   setting:
   - Key|contains: \office test\special\perf
   - {Key|endswith: [\outlook\webview\\*\url, \outlook\today\userdefinedurl], Value|contains: ':'}
@@ -324,6 +335,7 @@ detection:
     Key|endswith: [\loadbehavior, \manifest]
     Program: [powershell, pwsh, wscript, cscript, mshta]
     Value: ['3', '*:*']
+  - Command|contains: .registerxll(
   condition: (add_in and not usual_writer) or setting
 ---
 name: windows-powershell-profile
@@ -333,7 +345,7 @@ description: The profile runs whenever PowerShell starts, also for an administra
 description_zh: 配置文件会在每次启动 PowerShell 时运行，管理员启动时也不例外。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1546.013]
 logsource: {product: windows, category: activity}
 detection:
@@ -349,16 +361,20 @@ description: The command runs whenever the user opens such a file, so the code r
 description_zh: 用户每次打开这类文件都会运行该命令，恶意代码不需要启动项即可再次运行。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1546.001]
 logsource: {product: windows, category: activity}
 detection:
-  program_type: {Key|re: '^hk(cr|lm.*)\\(exe|com|bat|cmd|pif)file\\shell\\open\\command\\\(default\)$', Value|contains: \}
+  program_type:
+  - {Key|re: '^hk(cr|lm.*)\\(exe|com|bat|cmd|pif)file\\shell\\open\\command\\\(default\)$', Value|contains: \}
+  - {Key|re: '(^hkcr|\\classes)\\\.[a-df-z]\w*\\\(default\)$', Value: exefile}
   document_type:
     Key|endswith: [\txtfile\shell\open\command\(default), \inifile\shell\open\command\(default), \htmlfile\shell\open\command\(default),
       \regfile\shell\open\command\(default), \chm.file\shell\open\command\(default), \word.document\\*\shell\open\command\(default)]
     Value|contains: [\users\public\, \programdata\, \temp\, cmd.exe, powershell, wscript, mshta, rundll32]
-  command: {Command|re: '\bftype (exe|com|txt|bat|cmd|html)file=.{0,80}(\\(users|programdata|temp)\\|powershell|cmd /)'}
+  command:
+  - {Command|re: '\bftype (exe|com|txt|bat|cmd|html)file=.{0,80}(\\(users|programdata|temp)\\|powershell|cmd /)'}
+  - {Command|re: '\bassoc \.\w+=(exe|bat|cmd|hta|vbs|com)file'}
   condition: program_type or document_type or command
 ---
 name: windows-wmi-subscription
@@ -379,7 +395,7 @@ detection:
   command:
     Command|contains: [commandlineeventconsumer, activescripteventconsumer, __filtertoconsumerbinding]
     Command|re: '(set-wmiinstance|new-ciminstance|\[wmiclass\]).{0,120}(eventconsumer|consumerbinding)|\bwmic .{0,120}(eventconsumer|consumerbinding) create'
-  compiled: {Activity: process_creation, Program: mofcomp, Command|contains: [\users\, \windows\temp\, \programdata\], ParentProgram: [cmd, powershell, pwsh,
+  compiled: {Activity: process_creation, Program: mofcomp, Command|contains: [\users\, \temp\, \programdata\], ParentProgram: [cmd, powershell, pwsh,
     wscript, sqlservr, w3wp]}
   # Windows 7 and Server 2008 ship with this consumer.
   shipped: {Command: cscript kerncap.vbs}
@@ -394,10 +410,12 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1546.001, attack.t1546]
 logsource: {product: windows, category: registry_write}
 detection:
-  handler: {Key|endswith: [\shell\open\command\(default), \aedebug\debugger, \dbgmanageddebugger, \app paths\\*\(default), \mycomputer\cleanuppath\(default)]}
+  handler: {Key|endswith: ['\shell\\*\command\(default)', \mycomputer\backuppath\(default), \mycomputer\defragpath\(default), \aedebug\debugger,
+      \dbgmanageddebugger, \app paths\\*\(default), \mycomputer\cleanuppath\(default)]}
   code:
   - Value|contains: [\users\public\, \windows\tasks\, \perflogs\, \windows\temp\, ' -enc ', 'javascript:', 'vbscript:', ' -w hidden']
   - {Value|contains: [powershell, cmd.exe, mshta], Program: [reg, powershell, pwsh, wscript, cscript, mshta]}
@@ -410,6 +428,7 @@ description: The local group policy and Windows setup run these files with high 
 description_zh: 本地组策略和 Windows 安装程序会以高权限运行这些文件，而很少有工具会列出它们。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1037.001, attack.t1037]
 logsource: {product: windows, category: file_write}
 detection:
@@ -426,13 +445,14 @@ description: An extension reads every page and every password that is typed. Thi
 description_zh: 扩展可以读取所有网页和输入的口令；该扩展并非来自应用商店或组策略。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1176]
 logsource: {product: windows, category: activity}
 detection:
   started:
-    Command|contains: --load-extension=
+  - Command|contains: --load-extension=
     Command|re: '--load-extension=\S*\\(appdata|public|programdata|temp)\\'
     ParentProgram: [cmd, powershell, pwsh, wscript, cscript, mshta]
+  - {Tool: [chrome, msedge, brave, opera], Arguments|re: '^--load-extension=(\$env:|%)', ParentKind: [shell, script_host]}
   forced: {Key|contains: \extensioninstallforcelist\, Program: [powershell, pwsh, wscript, cscript, mshta], Value|contains: 'http:'}
   condition: started or forced

@@ -30,7 +30,7 @@ description: The command saves code from the web in a temporary folder, or fetch
 description_zh: 命令把网上的代码保存到临时目录，或直接取回脚本，木马常以此下载后续载荷。
 level: medium
 proves: none
-routine: [script, powershell, vendor]
+routine: [setting, vendor]
 tags: [attack.t1105, attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:
@@ -42,7 +42,10 @@ detection:
     - '^.{0,120}webclient\)\.download(file|string|data)\(https?://'
   temporary: {Command|re: 'https?://.{0,200}(\\temp\\|env:te?mp|%te?mp%|appdata|\\public\\|programdata)'}
   data: {Command|re: 'https?://[^ ,)]+\.(zip|cab|msu|csv|xml|json|pdf)\b'}
-  condition: fetch and (code or (temporary and not data))
+  # The rule windows-installer-fetched reports these.
+  installer: {EventID: 4104, Command|re: 'https://[^ ,)]+'}
+  no_installer: {Command|re: 'http://|https://[^ ,)]+\.(ps1|psm1|vbs|hta|bat|dll|scr|bin)\b|download(string|data)\('}
+  condition: fetch and (code or (temporary and not data)) and (no_installer or not installer)
 ---
 name: windows-powershell-hidden
 title: PowerShell ran an encoded command in a hidden window
@@ -54,7 +57,7 @@ proves: intrusion victim:suspicious
 tags: [attack.t1059.001, attack.t1027]
 logsource: {product: windows, category: command}
 detection:
-  hidden: {Tool: powershell, Arguments|re: '^-encodedcommand=[a-z0-9+/]{40}', Arguments|startswith: [-windowstyle=1, -windowstyle=h]}
+  hidden: {Tool: powershell, Arguments|re: '^-encodedcommand=[a-z0-9+/]{16}', Arguments|startswith: [-windowstyle=1, -windowstyle=h]}
   condition: hidden
 ---
 name: windows-powershell-decodes-code
@@ -211,7 +214,8 @@ detection:
   - {EventID: 17, PipeName|startswith: \PSHost.}
   host:
   - Image|endswith: [\rundll32.exe, \regsvr32.exe, \mshta.exe, \wscript.exe, \cscript.exe, \wmic.exe, \notepad.exe, \explorer.exe, \spoolsv.exe, \lsass.exe,
-      \winlogon.exe, \werfault.exe, \winword.exe, \excel.exe, \msbuild.exe, \installutil.exe, \regasm.exe, \regsvcs.exe, \calc.exe, \cmd.exe]
+      \winlogon.exe, \werfault.exe, \winword.exe, \excel.exe, \msbuild.exe, \installutil.exe, \regasm.exe, \regsvcs.exe, \calc.exe, \dllhost.exe,
+      \searchprotocolhost.exe, \gpupdate.exe, \cmd.exe]
   - Image|contains: [\Users\Public\, \Downloads\, \Desktop\]
   logged:
     Channel: Windows PowerShell
@@ -247,10 +251,11 @@ tags: [attack.t1059.001, attack.t1027.010]
 logsource: {product: windows, category: process_creation}
 detection:
   encoded: {Program: [powershell, pwsh], Disguises: encoded}
-  action: {Command|contains: ['http://', 'https://', whoami, 'net user', invoke-expression, tcpclient, \users\public\]}
+  action: {Command|contains: ['http://', 'https://', whoami, 'net user', invoke-expression, tcpclient, \users\public\, frombase64string,
+      start-process, net.webclient, add-type, rundll32, schtasks, \currentversion\run]}
   agent:
   - ParentImage|contains: [':\Program Files', \Windows\CCM\, \WindowsAzure\, \AppData\Local\Programs\]
-  - Command|contains: [ansible, schemas.microsoft.com]
+  - {Command|contains: [ansible, schemas.microsoft.com], Origin: [remote_execution, management]}
   condition: encoded and action and not agent
 ---
 name: windows-powershell-stray-script
@@ -268,5 +273,27 @@ detection:
   folder:
   - {Tool: powershell, ArgumentFolder: shared, Arguments|endswith: .ps1}
   - {Tools: powershell, Tool|endswith: .ps1, ToolFolder: shared}
-  data: {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
+  - {Tool: powershell, Arguments|endswith: .ps1, ArgumentFolder: [user_temp, received], Arguments|startswith: -windowstyle=h, ParentKind: [shell,
+      script_host]}
+  data:
+  - {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
+  - {Tool: [type, get-content], Arguments|endswith: .ps1, PipedTo: powershell}
   condition: folder or data
+---
+name: windows-installer-fetched
+title: PowerShell saved a program from a website
+title_zh: PowerShell 从网站下载了程序
+description: Administrators fetch installers in this way. It matters if the address or the folder is odd, or if other steps of an intrusion follow.
+description_zh: 管理员常用这种方式下载安装包。如果下载地址或保存位置异常，或随后出现其他入侵步骤，则需要关注。
+level: medium
+proves: none
+routine: always
+tags: [attack.t1105, attack.t1059.001]
+logsource: {product: windows, category: command}
+detection:
+  fetch: {EventID: 4104, Command|contains: [downloadfile, invoke-webrequest, invoke-restmethod, start-bitstransfer]}
+  saved:
+  - Command|re: 'https://.{0,200}(\\temp\\|env:te?mp|%te?mp%|appdata|\\public\\|programdata)|webclient\)\.downloadfile\(https://'
+  - Arguments|re: '^https://\S+\.exe$'
+  other: {Command|re: 'https://[^ ,)]+\.(zip|cab|msu|csv|xml|json|pdf|ps1|psm1|vbs|hta|bat|dll|scr|bin)\b'}
+  condition: fetch and saved and not other

@@ -23,7 +23,7 @@ detection:
     Value|contains: [cmd, powershell, \users\, \temp\]
   calibrator: {Key|endswith: \icm\calibration\displaycalibrator}
   standard: {Value|endswith: \dccw.exe}
-  windows: {Program: [svchost, system]}
+  windows: [{Program: svchost, ProgramFolder: system}, {ProgramPath: system}]
   condition: (user and hijack and not windows) or (calibrator and not standard)
 ---
 name: windows-uac-elevated-parent
@@ -68,7 +68,7 @@ detection:
     ParentCommandLine|contains: [3E5FC7F9-9A51-4367-9063-A120244FBEC7, 3E000D72-A845-4CD9-BD83-80C07C3B881F, D2E7041B-2927-42FB-8E9F-7CE93B6DC937,
       E9495B87-D950-4AB5-87A5-FF6D70BF3E90, BDB57FF2-79B9-4205-9447-F5FE85F37312]
   shell: {ParentProgram: [dllhost, ieinstal], Program: [cmd, powershell, pwsh, mshta], IntegrityLevel: High}
-  routine: {Program: [werfault, dccw, cmmgr32, cmdl32]}
+  routine: {Program: [werfault, dccw, cmmgr32, cmdl32], ProgramFolder: protected}
   condition: (object or shell) and not routine
 ---
 name: windows-uac-mock-folder
@@ -106,7 +106,7 @@ detection:
       script.exe.manifest]
   - {Program: wusa, Path|contains: [':\windows\sys', ':\windows\ehome\'], Path|endswith: .dll}
   - Command|re: 'wusa .{0,200}/extract:[a-z]:\\windows'
-  windows: {Program: [tiworker, trustedinstaller, mmc]}
+  windows: {Program: [tiworker, trustedinstaller, mmc], ProgramFolder: protected}
   unsigned: {EventID: 7, Signed: 'false'}
   elevating:
     Image|endswith: [\sysprep.exe, \cliconfg.exe, \migwiz.exe, \mcx2prov.exe, \winsat.exe, \dism.exe, \pkgmgr.exe, \consent.exe, \osk.exe, \dccw.exe,
@@ -122,14 +122,15 @@ description: Programs, installers or remote logons of local accounts now get the
 description_zh: 程序、安装包或本地账号的远程登录从此无需确认即可获得管理员权限。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1548.002, attack.t1112]
 logsource: {product: windows, category: registry_write}
 detection:
   weakened:
   - {Key|endswith: [\system\enablelua, \system\consentpromptbehavioradmin, \system\promptonsecuredesktop], Value: '0'}
   - {Key|endswith: [\system\localaccounttokenfilterpolicy, \installer\alwaysinstallelevated], Value: '1'}
-  group_policy: {Program: [svchost, services]}
+  - {Key|endswith: \security center\uacdisablenotify, Value: '1'}
+  group_policy: {Program: [svchost, services], ProgramFolder: protected}
   condition: weakened and not group_policy
 ---
 name: windows-pipe-impersonation
@@ -159,7 +160,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   started: {User|endswith: \SYSTEM, ParentUser|contains: \}
   from_system: {ParentUser|endswith: [\SYSTEM, $]}
-  routine: {Program: [werfault, conhost, consent]}
+  routine: {Program: [werfault, conhost, consent], ProgramFolder: protected}
   condition: started and not from_system and not routine
 ---
 name: windows-system-shell
@@ -194,6 +195,8 @@ detection:
   - {Tool|startswith: nsudo, Arguments: [-u=s, -u=t]}
   - {Tool: advancedrun, Arguments: [-runas=4, -runas=8]}
   - {Arguments|all: [-p], Arguments|re: '^-l=\d+$', Arguments: ['-t=\*', -t=t, -t=u]}
+  - {Tool: [nircmd, nircmdc], Arguments: runassystem}
+  - {Tool|startswith: [runx, powerrun], Arguments: [-account=system, -account=ti, -sys]}
   condition: tool
 ---
 name: windows-local-relay
@@ -379,7 +382,7 @@ tags: [attack.t1068, attack.t1134.002]
 logsource: {product: windows, category: process_creation}
 detection:
   started:
-    ParentImage|contains: [\Users\Public\, \Desktop\, \Downloads\, \Documents\, \Windows\Tasks\, \PerfLogs\]
+    ParentImage|contains: [\Users\Public\, \Desktop\, \Downloads\, \Documents\, \AppData\Local\Temp\, \Windows\Tasks\, \PerfLogs\]
     Program: [cmd, powershell, pwsh, whoami, net, notepad, calc]
   system: [{User|endswith: \SYSTEM}, {IntegrityLevel: System}]
   portable: {ParentProgram: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*']}

@@ -59,7 +59,8 @@ detection:
   server: {ParentKind: web_server}
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, bash, sh, wmic, schtasks, curl, net, reg, sc, msiexec, netstat, tasklist]}
   routine: {Command|contains: [rotatelogs, ffmpeg, soffice, wkhtmlto, mysqldump, 'cmd /c ver', 'cmd /c set', ' get processorid', ' get serialnumber']}
-  condition: server and shell and not routine
+  chained: {Command|re: '[&|;] ?[a-z]| -enc'}
+  condition: server and shell and (chained or not routine)
 ---
 name: windows-exchange-exploit
 title: Exchange or an ASP.NET application was exploited
@@ -115,7 +116,8 @@ detection:
     ParentKind: database
     Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, wmic, ftp, curl]
   backup: {Command|contains: [.bak, .trn, ' bcp ']}
-  condition: started and not backup
+  chained: {Command|re: '[&|;] |https?:| -enc'}
+  condition: started and (chained or not backup)
 ---
 name: windows-sql-code-execution
 title: SQL Server was told to run code of the operating system
@@ -181,7 +183,8 @@ detection:
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, whoami, certutil, bitsadmin, schtasks, wmic, curl]
   - Command: [rundll32, net user *, net localgroup *]
   driver: {Command|contains: [\spool\, \program files]}
-  condition: spooler and shell and not driver
+  chained: {Command|re: '[&|;]|https?:| -enc'}
+  condition: spooler and shell and (chained or not driver)
 ---
 name: windows-spooler-exploit
 title: The print spooler was made to write or load a foreign file
@@ -202,7 +205,8 @@ detection:
   - {Path|contains: \spool\drivers\, Path|endswith: [\kernelbase.dll, \ntdll.dll, \winhttp.dll, \mimispool.dll]}
   - {Key|contains: \control\print\environments\, Key|endswith: [\configuration file, \data file], Value|contains: *decoys}
   - {EventID: 7, ImageLoaded|contains: '\spool\drivers\\*\old\'}
-  - {Provider_Name: Microsoft-Windows-PrintService, EventID: [354, 808], Param1|contains: mimispool}
+  - {Provider_Name: Microsoft-Windows-PrintService, EventID: 354, Param2|contains: *decoys}
+  - {Provider_Name: Microsoft-Windows-PrintService, EventID: 808, PluginDllName|contains: *decoys}
   printer:
   - {Key|endswith: '\print\printers\\*\spooldirectory', Value|contains: [\spool\drivers\, '\\\\']}
   - {Key|endswith: '\print\printers\\*\copyfiles\\*module', Value|contains: [':\', appvterminator]}
@@ -259,7 +263,7 @@ detection:
   - Command|re: 'password_hash.{0,120} from \S*sql_logins'
   - {Command|contains: ' as login', Command|re: '\bexec(ute)? as login ?= ?n?sa\b'}
   - Command|re: 'alter database \S+ set trustworthy on'
-  backup: {Command|contains: backup}
+  backup: {Command|re: '^(exec\w* )?[\w.]*xp_\w+ n?\\\\(10|172|192)\.[\d.]+\\[^ ;]*backup[^;]*$'}
   condition: statement and not backup
 ---
 name: windows-exchange-control-weakened
@@ -285,3 +289,19 @@ detection:
     Channel: MSExchange Management
     Data|contains: ['-Role "ApplicationImpersonation"', '-AdminAuditLogEnabled "False"', '-AuditBypassEnabled "True"']
   condition: command or logged
+---
+name: windows-sql-command-refused
+title: SQL Server refused to run a command of the operating system
+title_zh: SQL Server 拒绝了执行操作系统命令的请求
+description: Somebody who can send statements tried a feature that is switched off. This often follows SQL injection or a guessed password.
+description_zh: 有人能够向数据库发送语句，并尝试使用已关闭的功能，常见于 SQL 注入或口令被猜中之后。
+advice: Find the login and the application that sent the statement. Change its password, and look for SQL injection in the web logs of that time.
+advice_zh: 查明发送该语句的登录名和应用，修改其口令，并在同一时段的 Web 日志中排查 SQL 注入。
+level: medium
+proves: none
+tags: [attack.t1505.001, attack.t1059]
+logsource: {product: windows, service: application}
+detection:
+  refused: {EventID: [229, 15121, 15153, 15281]}
+  feature: [xp_cmdshell, sp_OA, Ole Automation, OpenRowset, xp_regwrite, sp_execute_external_script]
+  condition: refused and feature

@@ -10,7 +10,7 @@ advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如
 level: low
 proves: none
 tags: [attack.t1053.005]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   created: {Tool: schtasks, Arguments: -create}
   condition: created
@@ -36,11 +36,10 @@ detection:
   - Command|re: '^(\S*\\)?cmd .{0,10}/[ck] '
   - Command|re: '(powershell|pwsh) .{0,60}-w[a-z]* (hidden|1) '
   - {Task|startswith: \microsoft\windows\, Command|contains: [\users\, \programdata\]}
-  managed:
-    Command|contains: [\program files, \windows defender\platform\, \windows\ccm, \sysvol\, \netlogon\, \system32\silcollector.cmd, backup, 备份,
-      \v1.0\modules\smbshare\disableunusedsmb1.ps1]
+  managed: {Command|re: '^((\S*\\)?(cmd|powershell|pwsh|[wc]script) ([-/]\S+ (hidden |bypass |unrestricted |remotesigned )?)*)?(& ?)?([a-z]:\\program files|%programfiles|\S*\\microsoft\\windows defender\\platform\\|\S*\\windows\\ccm|\\\\[^\\]+\\(sysvol|netlogon)\\|\S*\\system32\\(silcollector\.cmd|\S*\\disableunusedsmb1\.ps1))[^&|;]*$'}
   housekeeping: {Command|re: '^(\S*\\)?cmd /c (shutdown|gpupdate|w32tm|cleanmgr|defrag|msg) [^&|]*$'}
-  condition: (stray or (shell and not housekeeping)) and not managed
+  backup: {Command|re: '^[^&|;]* [d-z]:\\[^&|;]*(backup|备份)[^&|;]*$'}
+  condition: (stray or (shell and not housekeeping and not backup)) and not managed
 ---
 name: windows-task-privileged
 title: A command scheduled a job as SYSTEM, for every minute, or with the old at
@@ -49,18 +48,24 @@ description: Intruders schedule such jobs to become SYSTEM, or to restart their 
 description_zh: 入侵者用这类任务取得 SYSTEM 权限，或让程序在被结束后立即重新运行。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1053.005, attack.t1053.002]
 logsource: {product: windows, category: command}
 detection:
   schtasks: {Tool: schtasks, Arguments: -create}
-  option: [{Arguments: [-ru=system, '-ru=nt authority\system']}, {Arguments: -sc=minute}]
-  cmdlet: {Command|contains|all: ['register-scheduledtask ', new-scheduledtaskaction],
-    Command|re: ' -user(id)? (nt authority\\)?system\b|-execute (cmd|powershell)'}
+  option:
+  - {Arguments: [-ru=system, '-ru=nt authority\system']}
+  - {Arguments: -sc=minute}
+  - {Arguments: [-sc=onlogon, -sc=onstart, -sc=onidle], Arguments|re: '^-tr=(\S*\\)?(cmd|powershell|mshta|[wc]script|rundll32|regsvr32)\b'}
+  - {Arguments: -xml, ArgumentFolder: [shared, windows_temp], ParentKind: [shell, script_host]}
+  cmdlet:
+  - {Command|contains|all: ['register-scheduledtask ', new-scheduledtaskaction],
+      Command|re: ' -user(id)? (nt authority\\)?system\b|-execute (cmd|powershell)'}
+  - {Command|contains|all: [ps_scheduledtask, registerbyxml]}
   com_object: {Command|contains|all: [schedule.service, .registertaskdefinition(], Command|re: '\.path ?= ?\S*(cmd|powershell|mshta|wscript|rundll32)\b'}
   at: {CommandSource: process, Program: at, Command|re: '^at \d+:\d+ '}
   managed:
-  - Command|contains: [\program files, \sysvol\, \netlogon\, backup, 备份]
+  - Command|re: '([-/]tr|-execute|-file) ([a-z]:\\program files|\\\\[^\\]+\\(sysvol|netlogon)\\|[d-z]:\\\S*(backup|备份))'
   - ParentImage|endswith: [':\Windows\System32\msiexec.exe', ':\Windows\SysWOW64\msiexec.exe', ':\Windows\CCM\CcmExec.exe']
   # A management agent is SYSTEM already.
   - {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
@@ -80,12 +85,11 @@ tags: [attack.t1053.005, attack.t1564]
 logsource: {product: windows, category: activity}
 detection:
   changed:
-  - {EventID: 12, EventType: DeleteValue, TargetObject|contains: \Schedule\TaskCache\Tree\, TargetObject|endswith: [\SD, \Index]}
+  - {DeletedKey|contains: \schedule\taskcache\tree\, DeletedKey|endswith: [\sd, \index]}
   - {Key|contains: \schedule\taskcache\, Key|endswith: [\sd, \index, \actions]}
   - {Command|contains: \taskcache\tree\, Command|re: '(reg delete|remove-itemproperty) .{0,200} ([/-]v|-name) sd\b'}
-  windows: {Image|endswith: [\svchost.exe, \TiWorker.exe, \poqexec.exe, \SetupHost.exe, System]}
-  audited_windows: {Program: [svchost, tiworker, poqexec, setuphost]}
-  condition: changed and not windows and not audited_windows
+  windows: [{Program: [svchost, tiworker, poqexec, setuphost], ProgramFolder: protected}, {ProgramPath: system}]
+  condition: changed and not windows
 ---
 name: windows-step-task-made
 title: A user created a scheduled task
@@ -146,7 +150,7 @@ detection:
   - ImagePath|re: &bare '^[^\\%. ]+$'
   - ServiceFileName|re: *bare
   # Hardware tools unpack their drivers into temporary folders, and some office programs are installed for one user.
-  usual: [{Command|endswith: .sys}, {Command|contains: [\kingsoft\, \dingtalk\, \tencent\]}]
+  usual: [{Command|endswith: .sys}, {Command|re: '^\S*\\appdata\\(local|roaming)\\(kingsoft|dingtalk|tencent)\\'}]
   product_folder: {Command|re: '^\S*\\appdata\\(roaming|local)\\[^\\]+\\[^\\]+\\'}
   shared_folder: {Command|contains: [\temp\, \microsoft\]}
   condition: stray and not usual and not (product_folder and not shared_folder)
@@ -158,13 +162,13 @@ description: The service was set up by hand and not by an installer, and its pro
 description_zh: 该服务由手工命令而非安装程序设置，其程序也不在 Program Files 目录中。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1543.003, attack.t1574.011]
 logsource: {product: windows, category: service_creation}
 detection:
   by_hand: [{EventID: [1, 4688, 800, 4103, 4104]}, {Program: [reg, regedit, powershell, pwsh, wscript, cscript]}]
   installed:
-  - Command|contains: [\program files, '%programfiles', \system32\drivers\, \windows\ccm]
+  - Command|re: '^\W*([a-z]:\\program files|programfiles|\S*system32\\drivers\\|[a-z]:\\windows\\ccm)'
   # Business software is often installed in a vendor's folder on a data drive.
   - Command|re: '^[d-z]:\\[^\\]+\\[^\\]+\\'
   variable: {Command|startswith: $}
@@ -183,7 +187,7 @@ tags: [attack.t1543.003]
 logsource: {product: windows, category: registry_write}
 detection:
   library: {Key|startswith: hklm\system\currentcontrolset\services\, Key|endswith: [\servicedll, \performance\library], Value|contains: .}
-  usual_folder: {Value|contains: [\system32\, \syswow64\, \program files, '%programfiles', \microsoft.net\, \kingsoft\]}
+  usual_folder: {Value|re: '^"?((([a-z]:\\windows|%systemroot%|%windir%|\\systemroot)\\(system32|syswow64|microsoft\.net)\\)|[a-z]:\\program files|%programfiles|([d-z]:.*|.*\\appdata\\local)\\kingsoft\\)'}
   no_folder: {Value|re: '^[^\\]+$'}
   by_script: [{Program: [reg, powershell, pwsh, wscript, cscript, rundll32]}, {Program: null}]
   condition: library and (by_script or not (usual_folder or no_folder))
@@ -202,7 +206,7 @@ detection:
   set:
   - {Command|contains: ' failure ', Command|re: '\bsc (\S+ )?failure .{1,120}command= ?[^ ]'}
   - {Key|contains: \services\, Key|endswith: \failurecommand, Value|contains: [\, cmd, powershell]}
-  installed: [{Command|contains: \program files}, {Value|contains: \program files}, {Program: [tiworker, poqexec, msiexec]}]
+  installed: [{Command|contains: \program files}, {Value|contains: \program files}, {Program: [tiworker, poqexec, msiexec], ProgramFolder: protected}]
   condition: set and not installed
 ---
 name: windows-service-permissions
@@ -247,7 +251,8 @@ detection:
   installed: {Command|contains: \program files}
   # Portable remote control programs register themselves where they lie. The rule windows-remote-control reports them.
   portable: {Program: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*']}
-  condition: manager and started and not installed and not portable
+  chained: {Command|re: '[&|;] |https?:| -enc'}
+  condition: manager and started and (chained or not installed) and not portable
 ---
 name: windows-task-starts-stray-code
 title: A scheduled task ran code from a shared or temporary folder

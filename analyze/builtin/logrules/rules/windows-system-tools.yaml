@@ -19,7 +19,8 @@ detection:
   - {Tool: regsvr32, Arguments: -i}
   - {Tool: certreq, Arguments: -post}
   - {Tool: certoc, Arguments: -getcacaps}
-  - Tool: [mshta, hh, installutil, ieexec, presentationhost, imewdbld, configsecuritypolicy, msxsl, cmstp, xwizard, mspub, msohtmed]
+  - Tool: [mshta, hh, installutil, ieexec, presentationhost, imewdbld, configsecuritypolicy, msxsl, cmstp, xwizard, mspub, msohtmed, protocolhandler,
+      gfxdownloadwrapper, ldifde, ngen]
   fetched:
   - {Tool: mshta, Command|re: ' (javascript:|vbscript:.{0,200}\b(execute|getobject))'}
   - {Tool: rundll32, Command|re: '^\S+ .{0,10}(javascript|vbscript):'}
@@ -29,6 +30,8 @@ detection:
   - {Tool: desktopimgdownldr, Arguments: -lockscreenurl}
   - {Tool: finger, Arguments|contains: '@', PipedTo|exists: true}
   - {Tool: finger, Arguments|contains: '@', Output|exists: true}
+  - {Tool: cmdl32, Arguments|all: [-vpn, -lan]}
+  - {Tool: rundll32, Command|re: '(imageview_fullscreen|generatetypelib) https?:'}
   condition: (fetcher and address) or fetched
 ---
 name: windows-command-downloads-program
@@ -38,14 +41,16 @@ description: curl, FTP or a browser was told on its command line to fetch a prog
 description_zh: 通过命令行调用 curl、FTP 或浏览器下载程序或脚本，入侵者常以此传入工具。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1105]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   client: {Tool: [curl, wget]}
   code:
   - Arguments|re: '://\S+/\S*\.(exe|dll|ps1|vbs|hta|bat|scr)$'
   - ArgumentFolder: [shared, windows_temp]
+  - {Arguments|re: '^https?://([\w.-]+\.)?(pastebin\.com|paste\.ee|transfer\.sh|anonfiles\.com|mega\.nz|discordapp\.com|catbox\.moe|temp\.sh|trycloudflare\.com)/'}
+  - {Output|endswith: [.exe, .dll, .ps1, .vbs, .hta, .bat, .scr], OutputFolder: writable}
   browser:
   - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, '://'], ParentKind: [shell, script_host]}
   - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, ' >']}
@@ -80,6 +85,7 @@ detection:
   - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 3, processPath|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \regsvr32.exe, \cscript.exe]}
   - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 16403, LocalName|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \Programs\Startup\]}
   - Command|re: 'start-bitstransfer .{0,200}(-notifycmdline |\\users\\public\\)'
+  - {Tool: start-bitstransfer, CommandSource: process, ArgumentFolder: [user_temp, windows_temp, app_data, program_data]}
   configuration_manager: {url|contains: [SMS_DP_, /SMS_MP/]}
   condition: command or (job and not configuration_manager)
 ---
@@ -94,7 +100,7 @@ tags: [attack.t1140]
 logsource: {product: windows, category: command}
 detection:
   coded: {Tool: certutil, Arguments: [-decode, -encode, -decodehex, -encodehex]}
-  certificate: {Command|re: '\.(cer|crt|pem|der|pfx|p7b|crl)( [-/]\w+)*$'}
+  certificate: {Command|re: '\.(cer|crt|pem|der|pfx|p7b|crl|b64|txt|req|csr) .*\.(cer|crt|pem|der|pfx|p7b|crl)( [-/]\w+)*$'}
   condition: coded and not certificate
 ---
 name: windows-rundll32-proxy
@@ -105,10 +111,12 @@ description_zh: 借系统 DLL 的导出函数启动程序或脚本，使其看�
 level: medium
 proves: none
 tags: [attack.t1218.011]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   launcher:
-    Command|contains: [routethecall, launchapplication, 'advpack*registerocx', 'advpack*#12', runhtmlapplication, ' -sta {', ' /sta {']
+  - Command|contains: [routethecall, launchapplication, 'advpack*registerocx', 'advpack*#12', runhtmlapplication, ' -sta {', ' /sta {']
+  - {Command|contains: [installscreensaver, ' -localserver {', 'mshtml*#135', 'mshtml*printhtml*.hta', shopenverbapplication http],
+      ParentKind: [shell, script_host, office]}
   opener: {Command|contains: [fileprotocolhandler, openurl, shellexec_rundll]}
   code: {CommandLine|re|i: '(handler|openurla?|_rundll)\b.*(\.(exe|hta|url|bat|cmd|vbs|js|ps1|scr)("| |$)|\b(cmd|powershell)\b)'}
   link: {Command|contains: [' http://', ' https://', \favorites\]}
@@ -117,7 +125,7 @@ detection:
   # The installers of drivers do this under any name.
   - Command|contains: installhinfsection
     ParentProgram: [cmd, powershell, pwsh, wscript, cscript, mshta, 'python*', explorer, svchost, wmiprvse, winword, excel]
-  installed: {Command|contains: [\program files, \windows\inf\, \system32\, \driverstore\]}
+  installed: {Command|re: 'infsection\w* [^\\]*(\\program files|\\windows\\(inf|system32)\\|%\\(inf|system32)\\)'}
   setup: [{ParentKind: installer}, {ParentProgram: ie4uinit, ParentFolder: system}]
   rundll32: {Command|startswith: 'rundll32 '}
   condition: rundll32 and (launcher or (opener and code and not link) or (inf and not installed and not setup))
@@ -130,18 +138,19 @@ description_zh: 该 DLL 使用了虚假的扩展名、位于公共目录或远�
 level: medium
 proves: none
 tags: [attack.t1218.011]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   rundll32: {Command|startswith: 'rundll32 '}
   library:
-    Command|re:
+  - Command|re:
     - '^rundll32 [^,]*\.(txt|dat|jpg|png|gif|bmp|log|bin|db|pdf|tmp|ini)( ?,| [a-z#])'
     - '^rundll32 [^, ]*(\\users\\public|\\windows\\(temp|tasks)|\\programdata|\\appdata\\(roaming|local(\\temp)?)|\\downloads|\\desktop)\\([^\\]+\\)?[^\\]+( ?,| [a-z#])'
     - '^rundll32 \\\\[^, ]*(@|\\davwwwroot\\|\\(admin|c)\$\\)'
     - '^rundll32 [^,]*\\(users|programdata|temp)\\[^,]*[, ]+(#\d+|dllregisterserver)'
     - '^rundll32 \\\\+\d+\.\d+\.\d+\.\d+\\'
-  known:
-    Command|contains: [zzzzinvokemanagedcustomactionoutofproc, 'rundll32 shell32', \system32\shell32.dll, 'rundll32 url.dll', 'rundll32 printui']
+  - {Command|re: '^rundll32 [^,]+\.dll ?, ?(#\d+|startw)$', ParentKind: [shell, script_host, office]}
+  known: [{Command|contains: zzzzinvokemanagedcustomactionoutofproc, ParentProgram: [msiexec, null]},
+      {Command|re: '^rundll32 ([a-z]:\\windows\\system32\\)?(shell32|url\.dll|printui)'}]
   condition: rundll32 and library and not known
 ---
 name: windows-regsvr32-proxy
@@ -152,7 +161,7 @@ description_zh: regsvr32 会执行所注册文件中的代码，而此次注册�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1218.010]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   file:
   - Command|contains: [.sct, '@ssl\', \davwwwroot\]
@@ -171,14 +180,16 @@ description_zh: HTA 程序拥有用户的全部权限，且不受浏览器安全
 level: medium
 proves: none
 tags: [attack.t1218.005]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   mshta: {Command|startswith: 'mshta '}
   source:
   - Command|contains: ['vbscript:', 'javascript:', 'about:', \appdata\, \downloads\, \users\public\, \programdata\, \temp\, \desktop\, 'mshta \\\\']
   - Command|endswith: [.txt, .jpg, .png, .lnk, .pdf, .dat, -embedding]
+  - {Command|contains: .hta, ParentProgram: [powershell, pwsh, wscript, cscript, wmiprvse]}
   batch_file: {Command|contains: ['vbscript:msgbox', ',runas,']}
-  condition: mshta and source and not batch_file
+  runs_code: {Command|re: '\.run\b|\bexecute\(|getobject|https?:'}
+  condition: mshta and source and (runs_code or not batch_file)
 ---
 name: windows-system-tool-starts-shell
 title: A Windows tool that runs foreign code started a shell
@@ -199,7 +210,8 @@ detection:
   installed: {Command|contains: \program files}
   # Batch files commonly restart themselves as administrator through mshta, with this argument.
   elevation: {Command|endswith: ' ::'}
-  condition: ((tool and shell) or rundll32) and not installed and not elevation
+  chained: {Command|re: '[&|;] |https?:| -enc'}
+  condition: ((tool and shell) or rundll32) and (chained or not installed) and not elevation
 ---
 name: windows-system-tool-connects
 title: A Windows tool that runs foreign code went on the network
@@ -226,8 +238,9 @@ description: MSBuild, InstallUtil, RegAsm and their like run the code in the fil
 description_zh: MSBuild、InstallUtil、RegAsm 等会执行所给文件中的代码，可绕过应用程序白名单。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1127.001, attack.t1218.004, attack.t1218.009]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   tool: {Command|startswith: ['msbuild ', 'installutil ', 'regasm ', 'regsvcs ', 'jsc ', 'ilasm ', 'addinutil ']}
   file:
@@ -235,6 +248,8 @@ detection:
   - Command|re: '\\(programdata|downloads|desktop|appdata\\roaming)\\[^\\]+$'
   - Command|contains|all: ['/logfile= ', /logtoconsole=false]
   - Command|endswith: [.xml, .txt, .jpg, .png, .dat]
+  - {Tool: [regasm, regsvcs, installutil, msbuild, jsc], ArgumentFolder: [user_temp, windows_temp, shared]}
+  - {Tool: addinutil, Arguments: [-addinroot, -pipelineroot], ArgumentFolder: writable}
   rare: {Program: [microsoft.workflow.compiler, rcsi, dnx, texttransform]}
   installer: [{ParentKind: installer}, {ParentProgram: devenv, ParentFolder: installed}]
   condition: ((tool and file) or rare) and not installer
@@ -253,6 +268,7 @@ detection:
   cause:
   - ParentProgram: [wscript, cscript, mshta, winword, excel, powerpnt, wmiprvse, regsvr32]
   - Command|re: '[-/]out:[^ ]*\\(users\\public|windows\\temp|windows\\tasks|programdata)\\'
+  - {Arguments|endswith: [.cs, .vb, .txt], ArgumentFolder: [shared, windows_temp, user_temp], ParentKind: shell}
   serializer: {Command|endswith: .cmdline, ParentProgram: [winword, excel, powerpnt, wmiprvse]}
   condition: compiler and cause and not serializer
 ---
@@ -264,7 +280,7 @@ description_zh: cmstp 会执行 INF 文件中的命令，并且可以不经提�
 level: medium
 proves: none
 tags: [attack.t1218.003]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   silent: {Tool: cmstp, Arguments: [-s, -su, -au, -ni]}
   installed: {Command|contains: [\program files, \network\connections\cm\]}
@@ -278,7 +294,7 @@ description_zh: wmic 和 msxsl 会执行样式表中的脚本，可绕过应用�
 level: medium
 proves: none
 tags: [attack.t1220]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   sheet:
   - Command|re: '^wmic .*[-/]format ?: ?([a-z]:\\|\\\\|[^ ]+\.xsl)'
@@ -293,7 +309,7 @@ description: msiexec installed straight from a web address, or was used to load 
 description_zh: msiexec 直接从网址安装软件，或被用来加载 DLL、扩展名虚假的文件。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1218.007]
 logsource: {product: windows, category: activity}
 detection:
@@ -302,6 +318,8 @@ detection:
   - Arguments|re: '^-(i|package)=(https?://|.*\.(png|jpg|gif|txt|dat|pdf)$)'
   - Command|re: ' [-/]ihttps?://'
   - {Arguments: [-y, -z], ArgumentFolder: writable}
+  - {Arguments: [-y, -z], ParentKind: [shell, script_host]}
+  - {Arguments|startswith: -q, Arguments|endswith: .msi, ArgumentFolder: shared}
   logged: {Provider_Name: MsiInstaller, EventID: 1040, Data|startswith: ['http://', 'https://']}
   condition: (msiexec and source) or logged
 ---
@@ -313,11 +331,12 @@ description_zh: CHM 文件可以执行脚本，钓鱼攻击常把它伪装成通
 level: medium
 proves: none
 tags: [attack.t1218.001]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   opened:
-    Command|startswith: 'hh '
+  - Command|startswith: 'hh '
     Command|contains: [\appdata\local\temp\, \inetcache\, \users\public\, \programdata\, \wechat files\, \xwechat_files\, \wxwork\, ' -decompile ']
+  - {Tool: hh, Arguments|contains: .chm, ArgumentFolder: [null, writable], ParentKind: [shell, script_host]}
   condition: opened
 ---
 name: windows-control-panel-proxy
@@ -328,12 +347,14 @@ description_zh: CPL 和 MSC 文件可以携带代码，系统和正常软件的�
 level: medium
 proves: none
 tags: [attack.t1218.002, attack.t1218.014]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   item:
   - {Command|startswith: 'control ', Command|contains: [.cpl, .dll]}
   - {Command|startswith: 'rundll32 ', Command|contains: [control_rundll, 'shell32.dll,#44']}
-  folder: {Command|contains: [\users\, \programdata\, \temp\, \windows\tasks\, ' \\\\']}
+  folder:
+  - {Command|contains: [\users\, \programdata\, \temp\, \windows\tasks\, ' \\\\']}
+  - {Tool: control, Arguments|re: '^[a-z]:\\.*\.(cpl|dll)$', ArgumentFolder: null}
   console: {Command|startswith: 'mmc ', Command|contains: [\downloads\, \appdata\local\temp\, \users\public\, \wechat files\, \xwechat_files\]}
   condition: (item and folder) or console
 ---
@@ -345,7 +366,7 @@ description_zh: msdt 的参数中带有命令（Follina 漏洞的利用方式）
 level: high
 proves: exploit victim:suspicious
 tags: [attack.t1203, attack.t1218]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   called: {Command|startswith: 'msdt ', Command|contains: ['it_browseforfile=*$(', 'it_browseforfile=*/../', 'ms-msdt:*pcwdiagnostic', 'pcwdiagnostic.xml']}
   pack: {Command|startswith: 'msdt ', Command|contains: ' /cab \\\\'}
@@ -359,20 +380,27 @@ description_zh: 调用系统程序时使用了可启动其他程序或加载 DLL
 level: medium
 proves: none
 tags: [attack.t1202, attack.t1218]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   option:
-    Command: [odbcconf *regsvr*, odbcconf *.rsp*, scriptrunner *-appvscript *, wuauclt */updatedeploymentprovider *\users\\*,
+  - Command: [odbcconf *regsvr*, odbcconf *.rsp*, scriptrunner *-appvscript *, wuauclt */updatedeploymentprovider *\users\\*,
       wuauclt */updatedeploymentprovider *\programdata\\*, wuauclt */updatedeploymentprovider *\temp\\*, register-cimprovider *-path *, certoc *-loaddll *,
       rasautou *-d *-p *, infdefaultinstall *\users\\*, tracker */d *.dll */c *, pcwrun *../*, diskshadow */s *\users\\*, wlrmdr * -u *,
       'ssh *proxycommand=*powershell*', 'ssh *localcommand=*', ttdinject */launch *, extexport *\\*, xwizard runwizard *\users\\*,
       verclsid */c *\users\\*, 'conhost *--headless *powershell*', 'conhost *--headless *cmd*/c *', runscripthelper surfacecheck *,
       cdb *-cf *, msdeploy *runcommand*]
+  - {Tool: [infdefaultinstall, runexehelper, mftrace, dxcap, wuauclt, pcwrun, msdeploy, vsdiagnostics, devtoolslauncher, stordiag],
+      Arguments|re: '\.(inf|exe|dll)$', ParentKind: [shell, script_host]}
+  - {Tool: gpscript, Arguments: [-logon, -startup], ParentKind: [shell, script_host]}
+  - {Tool: runonce, Arguments: -alternateshellstartup, ParentKind: [shell, script_host]}
+  - {Tool: conhost, Command|re: '^conhost [a-z]', ParentKind: [shell, script_host]}
+  - {Tool: [sftp, scp, ssh], Command|re: 'proxycommand=(cmd|mshta|msiexec|rundll32|[a-z]:\\users)'}
+  - Arguments: [--gpu-launcher, --utility-cmd-prefix, --renderer-cmd-prefix]
   shadow: {Command|startswith: 'vshadow ', Command|contains: ' -exec='}
   assistant: {Command|startswith: 'pcalua *-a '}
   from_desktop: {ParentProgram: [explorer, svchost]}
   forfiles: {Command|re: '^forfiles .*[-/]p c:\\windows[^ ]* .*[-/]c '}
-  cleanup: {Command|contains: [' del ', ' rd ', ' rmdir ']}
+  cleanup: {Command|re: ' [-/]c cmd /c (if \S+ )?(del|rd|rmdir) [^&|]*$'}
   condition: option or shadow or (assistant and not from_desktop) or (forfiles and not cleanup)
 ---
 name: windows-signed-script-proxy
@@ -409,9 +437,11 @@ tags: [attack.t1127, attack.t1218]
 logsource: {product: windows, category: process_creation}
 detection:
   launcher:
-    ParentProgram: [mftrace, dxcap, tttracer, ttdinject, runexehelper, scriptrunner, wlrmdr, provlaunch, workfolders, vsiisexelauncher, openconsole, tracker,
+  - ParentProgram: [mftrace, dxcap, tttracer, ttdinject, runexehelper, scriptrunner, wlrmdr, provlaunch, workfolders, vsiisexelauncher, openconsole, tracker,
       agentexecutor, pcalua]
     Program: [mshta, wscript, regsvr32, certutil, whoami, calc]
+  - {ParentProgram: [mftrace, dxcap, ttdinject, runexehelper, wlrmdr, provlaunch, workfolders, speechruntime, wab, setres, atbroker], Program: [cmd,
+      powershell, pwsh, rundll32, notepad]}
   script:
   - {Program: [csi, fsi, fsianycpu, sqltoolsps, bginfo], Command|contains: [\users\public\, \appdata\local\temp\, \windows\tasks\]}
   - {Program: [sqlps, sqltoolsps], Command|contains: [' -enc', ' -noprofile -command ', 'http://', 'https://'], ParentProgram: [cmd, sqlservr, w3wp]}
@@ -435,5 +465,6 @@ detection:
   - {Program: print, Arguments: -d}
   - {Program: [expand, replace], Command|contains|all: [' \\\\', \users\public\]}
   - {Program: findstr, Command|contains|all: [' /v ', ' /l ', ' \\\\']}
+  - {Program: replace, Arguments: -a}
   program: {CommandLine|re|i: '\s.*\s.*\.(exe|dll|ps1|vbs|hta|bat)\b'}
   condition: tool and program

@@ -35,16 +35,20 @@ var (
 		"Microsoft-Windows-ProcessExitMonitor": "Application", "Directory-Services-SAM": "System",
 		"Kerberos-Key-Distribution-Center": "System", "Microsoft-Windows-Eventlog": "System",
 		"Microsoft-Windows-FilterManager": "System", "Service Control Manager": "System",
+		"Microsoft-Windows-Audit-CVE": "Application", "Audit-CVE": "Application",
+		"NETLOGON": "System", "Microsoft-Windows-DHCP-Server": "System",
 		"Microsoft-Windows-Program-Compatibility-Assistant": "Program-Compatibility-Assistant",
 	}
 	// These are the events outside the Security log that a rule names by their ID alone.
 	channelOfEvent = map[int]string{
 		1: "Sysmon", 2: "Sysmon", 3: "Sysmon", 6: "Sysmon", 7: "Sysmon", 8: "Sysmon", 9: "Sysmon", 10: "Sysmon", 11: "Sysmon",
-		12: "Sysmon", 13: "Sysmon", 17: "Sysmon", 18: "Sysmon", 22: "Sysmon", 30: "LDAP",
+		12: "Sysmon", 13: "Sysmon", 17: "Sysmon", 18: "Sysmon", 22: "Sysmon", 23: "Sysmon", 26: "Sysmon", 30: "LDAP",
 		400: "Windows PowerShell", 800: "Windows PowerShell", 4103: "Windows-PowerShell/", 4104: "Windows-PowerShell/",
 		500: "Program-Telemetry", 505: "Program-Telemetry", 541: "DNSServer/Audit", 1644: "Directory Service",
 		1006: "Defender", 1008: "Defender", 1015: "Defender", 1116: "Defender", 1118: "Defender", 1119: "Defender",
 		1121: "Defender", 5001: "Defender", 5007: "Defender", 5013: "Defender",
+		1007: "Defender", 1117: "Defender", 1126: "Defender", 1127: "Defender", 5010: "Defender", 5012: "Defender",
+		229: "Application", 15121: "Application", 15153: "Application", 15281: "Application",
 		1149: "RemoteConnectionManager", 7045: "System", 15457: "Application", 18470: "Application", 33205: "Application",
 	}
 )
