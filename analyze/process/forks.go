@@ -101,7 +101,9 @@ func (r *record) inferOrigin(p, parent *process, sess *session) program.Kind {
 	if p.origin == program.Application {
 		return cmp.Or(byAccount, p.origin)
 	}
-	if p.origin == "" && r.hasNoSession && !r.hasTerminal && byAccount != "" {
+	// In a container, both a server and an administrator's shell may have a terminal without a session.
+	isTyped := r.hasTerminal && (parent.kind == program.Shell || !r.isShellCall(p))
+	if (p.origin == "" || p.origin == program.Service) && r.hasNoSession && !isTyped && byAccount != "" {
 		return byAccount
 	}
 	isOpen := p.origin == "" || p.origin == program.Person || p.origin == program.Scheduler

@@ -72,6 +72,10 @@ func TestOriginOfALinuxProcess(t *testing.T) {
 		}},
 		{"a worker runs the shell of BusyBox", "service", []string{"uid=82 ppid=50 pid=100 exe=/bin/busybox : sh -c id"}},
 		{"a worker is among web pages", "web_server", []string{"uid=82 ppid=50 pid=100 cwd=/var/www/html : sh -c id"}},
+		{"a container has a terminal", "web_server", []string{"uid=33 tty=pts0 ppid=50 pid=100 : sh -c id"}},
+		{"an administrator enters it", "", []string{
+			"uid=33 tty=pts1 ppid=50 pid=100 : bash", "uid=33 tty=pts1 ppid=100 pid=101 : id",
+		}},
 		{"Node.js was started by hand", "service", []string{
 			terminal + "ppid=50 pid=100 : node app.js", terminal + "second=900 ppid=100 pid=900 : sh -c id",
 		}},
@@ -111,7 +115,7 @@ func TestSiblingsFormAPipeline(t *testing.T) {
 		{first + "curl a.example", "ppid=51 pid=101 : sh", ""},
 		{first + "sh", second + "curl a.example", ""},
 	} {
-		if got := observeAudit(c.earlier, c.later).TextOf(pipelineFieldName); got != c.want {
+		if got := observeAudit(c.earlier, c.later).Text(event.ProcessPipeline); got != c.want {
 			t.Errorf("%q and %q: got %q, want %q", c.earlier, c.later, got, c.want)
 		}
 	}
@@ -121,7 +125,7 @@ func FuzzPipeline(f *testing.F) {
 	f.Add("curl -s 'a.example", "sudo sh -s")
 	f.Fuzz(func(t *testing.T, first, second string) {
 		e := observeAudit("ppid=50 pid=100 : "+first, "ppid=50 pid=101 : "+second)
-		if got := e.TextOf(pipelineFieldName); strings.Contains(got, "\n") {
+		if got := e.Text(event.ProcessPipeline); strings.Contains(got, "\n") {
 			t.Errorf("got %q, want one line", got)
 		}
 	})

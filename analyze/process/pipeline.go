@@ -15,11 +15,10 @@ import (
 // siblings that start together, if one writes code or an archive to its output and the other can only read its input.
 
 const (
-	maxPipeDelay      = time.Second
-	maxPipeEnds       = 4 // of one parent
-	maxPipeEndBytes   = 2048
-	maxPipesPerShard  = 64
-	pipelineFieldName = "fengsui.process.pipeline"
+	maxPipeDelay     = time.Second
+	maxPipeEnds      = 4 // of one parent
+	maxPipeEndBytes  = 2048
+	maxPipesPerShard = 64
 )
 
 // pipeContent is what a program writes to a pipe, or expects from one.
@@ -134,7 +133,7 @@ func (s *shard) joinPipeline(r *record, p, parent *process, e *event.Event) {
 			first, second = second, first
 		}
 		if first.feeds(second) {
-			e.Str(e.Name(pipelineFieldName), first.command+" | "+second.command)
+			e.Str(event.ProcessPipeline, first.command+" | "+second.command)
 			s.pipeEnds.Add(k, slices.Delete(siblings, i, i+1))
 			return
 		}

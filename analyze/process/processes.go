@@ -238,6 +238,9 @@ func (s *shard) inherit(r *record, p, parent *process, sess *session) {
 			p.chains = chains{hash(r.host, "account "+cmp.Or(r.userID, r.account))}
 		}
 	}
+	if r.isInApplicationPool && p.origin == "" && p.kind != program.WebServer {
+		p.origin = program.WebServer
+	}
 	if isServer(p.origin) {
 		p.chains.add(hash(r.host, string(p.origin)))
 	}

@@ -66,10 +66,11 @@ type record struct {
 	hasTerminal  bool
 	isOnDesktop  bool
 
-	login            uint32 // the number of the audit session, noLogin, or 0 if it is unknown
-	numericUserID    uint32
-	isOtherThanLogin bool // the account is not the one that has logged in
-	isInWebRoot      bool // of the working directory
+	login               uint32 // the number of the audit session, noLogin, or 0 if it is unknown
+	numericUserID       uint32
+	isOtherThanLogin    bool // the account is not the one that has logged in
+	isInWebRoot         bool // of the working directory
+	isInApplicationPool bool // of IIS; read only if the event does not name the parent
 
 	sessionID, linkedSessionID string
 	desktopID                  string
@@ -139,7 +140,7 @@ func classify(e *event.Event) (kind recordKind, isWindows bool) {
 	switch e.Text(event.EventCode) {
 	case "LOGIN", "USER_LOGIN", "USER_START":
 		return logon, false
-	case "SYSTEM_BOOT", "1127":
+	case "SYSTEM_BOOT", "SYSTEM_SHUTDOWN", "1127", "1128": // the kernel writes numbers where no auditd runs
 		return boot, false
 	case "SYSCALL":
 		// A start is observed once its records are joined.
@@ -315,7 +316,8 @@ func readRecord(e *event.Event, kind recordKind, isWindows bool) record {
 	for i := range fields {
 		f := &fields[i]
 		if f.Name().Known() {
-			r.hasContext = r.hasContext || f.Name() >= event.ProcessOrigin && f.Name() <= event.PowershellPrecedingText
+			r.hasContext = r.hasContext || f.Name() == event.ProcessPipeline ||
+				f.Name() >= event.ProcessOrigin && f.Name() <= event.PowershellPrecedingText
 		} else if target := v.find(e.NameOf(f)); target != nil {
 			*target = textOf(e, f)
 		}
@@ -351,6 +353,10 @@ func (r *record) readWindowsValues(e *event.Event, v *values) {
 	r.sessionID = readLogonID(cmp.Or(v.logonID, v.subjectLogonID))
 	switch {
 	case r.kind == processStart:
+		if r.parent.executable == "" {
+			domain, _, _ := strings.Cut(cmp.Or(v.user, e.TextOf("winlog.event_data.SubjectDomainName")), `\`)
+			r.isInApplicationPool = strings.EqualFold(domain, "IIS APPPOOL")
+		}
 		if v.terminalSessionID != "" && v.terminalSessionID != "0" && r.sessionID != "" {
 			r.desktopID = v.terminalSessionID + " " + v.user
 		}

@@ -133,7 +133,7 @@ func (c *chains) add(ids ...uint64) {
 var contextFields = []event.Name{
 	event.ProcessOrigin, event.ProcessAncestors, event.ProcessAncestorPids, event.ProcessElevatedBy,
 	event.ProcessWrittenBy, event.SessionAccount, event.SessionKind, event.SessionSource, event.Chain, event.HostRole,
-	event.ProcessRunBy, event.PowershellPrecedingText,
+	event.ProcessRunBy, event.PowershellPrecedingText, event.ProcessPipeline,
 }
 
 // IsTracked reports whether an event is from a log that names processes or sessions.

@@ -166,3 +166,19 @@ func TestAWindowsProcessEndsWithItsExitOrABoot(t *testing.T) {
 		}
 	}
 }
+
+func TestAnUnnamedWindowsParentIsJudgedByTheSession(t *testing.T) {
+	for data, want := range map[string]string{
+		`ParentProcessId=100¦User=GOV\li¦LogonId=0x5a1¦TerminalSessionId=2`:  "",
+		`ParentProcessId=100¦User=GOV\web¦LogonId=0x5a1¦TerminalSessionId=0`: "web_server",
+		`ParentProcessId=104¦User=IIS APPPOOL\portal`:                        "web_server",
+	} {
+		var tracker Tracker
+		tracker.start(0, 100, 50, "w3wp")
+		e := newEvent("pc1", "Microsoft-Windows-Sysmon/Operational", 1, 60, `Image=C:\Windows\cmd.exe¦ProcessId=200¦`+data)
+		tracker.Observe(e)
+		if got := e.Text(event.ProcessOrigin); got != want {
+			t.Errorf("%s: got the origin %q, want %q", data, got, want)
+		}
+	}
+}

@@ -842,7 +842,7 @@ fengsui.login.result: {type: text, means: "of a login in traffic: success, wrong
 fengsui.login.auto_retry: {type: bool, means: "the client sends a password again without asking its user"}
 fengsui.login.delegated: {type: bool, means: "servers commonly make such logins for their users"}
 
-fengsui.process.origin: {type: text, means: "the nearest ancestor that matters: web_server, database, application, office, mail, browser, chat, remote_execution, scheduler, installer, management, person"}
+fengsui.process.origin: {type: text, means: "the nearest ancestor that matters: web_server, database, application, service, office, mail, browser, chat, remote_execution, scheduler, installer, management, person"}
 fengsui.process.ancestors: {type: text, list: true, means: "the programs of the known ancestors, the parent first; at most 8"}
 fengsui.process.ancestor_pids: {type: int, list: true, means: "their process IDs"}
 fengsui.process.elevated_by: {type: text, means: "of a Linux process that runs as root: the program that started it without being root"}
@@ -855,3 +855,4 @@ fengsui.chain: {type: text, list: true, means: "IDs of the process tree and the 
 fengsui.host.role: {type: text, means: "what the host's logs show it to be: domain_controller, mail, dns, database, web_server"}
 fengsui.powershell.preceding_text: {type: text, means: "of a later part of a script block: the blocks and the statement that earlier parts have left open"}
 fengsui.file.previous_path: {type: text, means: "of a file that was renamed"}
+fengsui.process.pipeline: {type: text, means: "of a Linux process: the pipeline that it seems to form with a sibling"}

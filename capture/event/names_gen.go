@@ -770,6 +770,7 @@ const (
 	HostRole
 	PowershellPrecedingText
 	FilePreviousPath
+	ProcessPipeline
 )
 
 // names are the texts by number. Never written.
@@ -1539,6 +1540,7 @@ var names = [...]string{
 	HostRole:                              "fengsui.host.role",
 	PowershellPrecedingText:               "fengsui.powershell.preceding_text",
 	FilePreviousPath:                      "fengsui.file.previous_path",
+	ProcessPipeline:                       "fengsui.process.pipeline",
 }
 
 // kinds are the types of values by number, where they are not one text. Never written.

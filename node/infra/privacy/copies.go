@@ -55,7 +55,7 @@ func isSourceOfCopies(n event.Name) bool {
 func mayHoldCopy(n event.Name) bool {
 	switch n {
 	case event.ProcessTitle, event.ProcessParentCommandLine, event.URLFull, event.URLPath, event.URLQuery,
-		event.URLFragment:
+		event.URLFragment, event.ProcessPipeline:
 		return true
 	}
 	return isSourceOfCopies(n) || !n.Known()

@@ -18,6 +18,7 @@ detection:
     Arguments: &logs [/var/log/wtmp, /var/log/btmp, /var/log/lastlog, /var/log/secure, /var/log/auth.log, /var/log/audit/audit.log, '*.bash_history',
       '*.zsh_history']
   - {Tool: rm, Arguments|re: '^/var/log(/audit|/journal)?/?\*?$'}
+  - {Tool: find, Arguments: [/var/log, /var/log/], Tools: shred}
   overwritten: {Output: *logs}
   # The rule linux-traces-forged reports the last four programs.
   kept: [{Tool: [touch, sed, ln, dd, utmpdump]}, {OutputMode: append}]
@@ -40,7 +41,8 @@ detection:
   - {Tool: sed, Output|re: '^/var/log/|access[._]log$', Arguments|re: '^/\d+\W+\d+\W+\d+\W+\d+/d$'}
   # Guides for hardening divert the history of database clients, which may hold passwords.
   client: {Output|endswith: [.mysql_history, .psql_history], Tool: ln}
-  condition: forged and not client
+  container: {Tool: ln, Command|re: '^\S+ (-\w+ )*(/dev/std(out|err)|/proc/1/fd/[12]) /var/log/(syslog|messages|cron)$'}
+  condition: forged and not client and not container
 ---
 name: linux-journal-emptied
 title: The journal of a Linux machine was emptied

@@ -42,7 +42,9 @@ logsource: {product: linux, category: command}
 detection:
   fetch: {Tool: [curl, wget], Destination: address}
   run: [{PipedTo: code}, {Tools: chmod}]
-  unattended: {Tool: [curl, wget], PipedTo: code, Origin: [scheduler, web_server, database, application]}
+  unattended:
+  - {Tool: [curl, wget], PipedTo: code, Origin: [scheduler, web_server, database, application]}
+  - {Tool: [curl, wget], PipedTo: code, Origin: service, fengsui.session.kind: batch}
   inside: {Destination: inside}
   outside: {Destination: outside}
   raw: {Tool: [nc, telnet], PipedTo: code, Destination: outside}
@@ -309,7 +311,7 @@ detection:
   tool:
   - {ToolKind: shell, Arguments: -i}
   - Tool: [nc, socat, useradd, adduser, usermod, passwd, chpasswd, chattr, crontab, insmod, setcap, pkexec, nsenter]
-  - {Tool: [curl, wget], PipedTo: code}
+  - PipedTo: code
   - {Tool: [curl, wget], OutputFolder: shared}
   - {Tool: [curl, wget], Tools: chmod}
   - {Tool: chmod, Arguments|endswith: x, ArgumentFolder: [shared, web_root]}
@@ -321,15 +323,15 @@ detection:
   - ProgramPath|re: '/(uploads?|uploadfiles?|attachments?|userfiles|images?|static)/|^/var/lib/(mysql|redis|php|nginx)/'
   - {Tool|exists: true, Command|re: '^/\S*/(uploads?|uploadfiles?|attachments?|userfiles)/'}
   - {Writer: [curl, wget, base64], ProgramFolder: writable}
+  - {Tools: cd, Command|re: '\bcd (\S*/(uploads?|attachments?)|(/var)?/tmp|/dev/shm)(/\S*)? ?(&&|;) ?(nohup )?\./'}
   among_pages: {ProgramFolder: web_root}
-  bundled: {ProgramPath|re: '^/(var|srv)/www/cgi-bin/|/(vendor|node_modules)/[^/]+/.*bin/|/\.?venv/bin/python[\d.]*$'}
+  bundled: {ProgramPath|re: '^/(var|srv)/www/cgi-bin/|/(vendor|node_modules)/[^/]+/.*bin/|/WEB-INF/|/\.?venv/bin/python[\d.]*$'}
   web_server: {Origin: [web_server, database]}
   given_code:
   - {Tool: [python, perl, ruby, lua, luajit], Arguments: [-c, -e]}
   - {Tool: php, Arguments: -r}
   - {Tool: [node, nodejs], Arguments: [-e, --eval]}
   - {Tool: awk, Command|re: 'BEGIN ?\{ ?system ?\('}
-  - PipedTo: code
   - {ToolKind: [shell, interpreter], Command|re: '^\S+( -[a-bd-uxE])*( -| -s| /dev/stdin| /dev/fd/\d+)?$'}
   - {ToolFolder: shared}
   - {Output|re: '\.(php\d?|phtml|jspx?)$', Tool: [echo, printf, tee, curl, wget]}
@@ -339,10 +341,14 @@ detection:
   - {Tool: sudo, Arguments: -l}
   - {Tool: [find, ls], Arguments: [/, /home, /home/, /root, /root/]}
   - {Tool: [gcc, cc], ArgumentFolder: shared}
-  - Command|re: '^(\S*/)?getent (passwd|shadow)$'
+  - Command|re: '^(\S*/)?(getent (passwd|shadow)|ip (a|n|neigh)|ssh (-\S+ )*\w+@\S+)$'
+  - {Tool: [cat, head, tail, more, base64], Arguments|re: '(config\w*(\.inc)?\.php|(^|/)\.env|/proc/self/environ|_history|/\.ssh/\w+)$'}
   application: {Origin: application}
   asks: [{Tool: whoami}, {Command|re: '^(\S*/)?id$'}, {Tool: cat, Arguments: [/etc/passwd, /etc/shadow]}]
-  condition: (server and (tool or foreign)) or (web_server and (given_code or explores or (among_pages and not bundled))) or (application and asks)
+  script: {fengsui.process.run_by: site_script}
+  condition: >-
+    (server and (tool or foreign or (among_pages and not bundled))) or (web_server and (given_code or explores)) or
+    (application and asks and not script)
 ---
 name: linux-base-service-step
 title: A background service ran a command with which intruders begin
@@ -456,6 +462,7 @@ detection:
   - {Output: /proc/sysrq-trigger, Command|re: '^(echo|printf) [bcoei]$'}
   - {Tool: shred, Arguments|re: &system '^(/boot|/usr/s?bin|/s?bin|/etc/(systemd|init\.d)|(/usr)?/lib/systemd)/'}
   - {Tool: dd, Arguments: [if=/dev/zero, if=/dev/random, if=/dev/urandom], Output|re: '^(/boot/(vmlinuz|initr|grub)|(/usr)?/s?bin/|/etc/(passwd|shadow|fstab)$)'}
+  - Command|re: '\b(echo|printf) [bcoei] \| (sudo )?tee /proc/sysrq-trigger'
   - {Tool: cat, Arguments: [/dev/zero, /dev/urandom], Output|re: *disk}
   - {Tools: find, Tool: [ccencrypt, mcrypt]}
   # A wiper deletes the files itself.

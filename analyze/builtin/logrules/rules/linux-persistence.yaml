@@ -286,6 +286,7 @@ detection:
     Command|re:
     - '(\* \*|@reboot|@hourly|@daily) (root )?((/usr)?(/bin/)?((ba)?sh|python3?|perl) |nohup )?((/var)?/tmp/|/dev/shm/)'
     - '(\* \*|@reboot|@hourly|@daily) .*((curl|wget) .*\| ?(ba)?sh\b|/dev/tcp/|base64 -d)'
+    - '(\* \* \* \* \*|@reboot) (root )?\S*/\.(\w{1,2}|\.+|cache|ssh)/'
   job:
   - {Path|re: '^/etc/cron\.(hourly|daily|weekly|monthly)/', Command|re: &stray '^(echo|printf) (\S*sh )?((/var)?/tmp|/dev/shm)/'}
   - {PipedTo: [at, batch], Command|re: *stray}
@@ -371,7 +372,7 @@ description: >-
 description_zh: PAM 模块、内核模块、doas 的规则和 Python 的启动钩子本应只由软件包写入。被植入的文件会以他人的权限运行。
 level: medium
 proves: intrusion victim:suspicious
-routine: script
+routine: setting
 tags: [attack.t1556.003, attack.t1546]
 logsource: {product: linux, category: activity}
 detection:
