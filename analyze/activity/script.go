@@ -26,7 +26,7 @@ func (d *deriver) addParsedScript(script cmdline.Script) {
 func (d *deriver) addHostApplication(line string) {
 	if line != "" {
 		path, arguments := cmdline.CutProgram(line, "" /* the program's file name is unknown */)
-		d.addParsedScript(cmdline.ParseWindowsProcess(program.Name(path), path, arguments))
+		d.addParsedScript(cmdline.ParseHostApplication(program.Name(path), path, arguments))
 	}
 }
 

@@ -24,6 +24,12 @@ type word struct {
 	hasCode bool
 	// isUnknown is set if the word has a variable whose value is not known.
 	isUnknown bool
+	// isUncertain is set if the word has a variable that a branch or a loop may have changed.
+	isUncertain bool
+	// isString is set for a string of PowerShell, which is no parameter even if it begins with a dash.
+	isString bool
+	// startsLine is set if a line break separates the word from the one before it.
+	startsLine bool
 }
 
 func newWords(texts []string) []word {
@@ -48,7 +54,9 @@ func joinTexts(words []word) string { return strings.Join(textsOf(words), " ") }
 func joinRaw(words []word) string {
 	var out strings.Builder
 	for i := range words {
-		if i > 0 {
+		if i > 0 && words[i].startsLine {
+			out.WriteByte('\n')
+		} else if i > 0 {
 			out.WriteByte(' ')
 		}
 		out.WriteString(words[i].raw)
@@ -61,24 +69,47 @@ func splitJoinedWords(line string) []word {
 	line = removeLoadedMarks(line)
 	var words []word
 	for {
-		line = trimLeadingSpace(line)
-		if line == "" {
+		rest := trimLeadingSpace(line)
+		if rest == "" {
 			return words
 		}
 		end := 0
-		if isQuote(line[0]) {
-			end = strings.Index(line[1:]+" ", line[:1]+" ") + 1
+		if isQuote(rest[0]) {
+			end = findJoinedQuoteEnd(rest)
 		}
-		for end < len(line) && line[end] > ' ' {
+		for end < len(rest) && rest[end] > ' ' {
 			end++
 		}
-		text := line[:end]
-		if len(text) > 1 && isQuote(text[0]) && text[len(text)-1] == text[0] {
-			text = text[1 : len(text)-1]
+		w := word{text: rest[:end], raw: rest[:end], startsLine: strings.Contains(line[:len(line)-len(rest)], "\n")}
+		if end > 1 && isQuote(rest[0]) && rest[end-1] == rest[0] {
+			w.text = joinedQuoteEscapes[rest[0]].Replace(rest[1 : end-1])
 		}
-		words = append(words, word{text: text, raw: line[:end]})
-		line = line[end:]
+		words = append(words, w)
+		line = rest[end:]
 	}
+}
+
+// joinedQuoteEscapes holds, for each quote, how logs write it inside an argument that it encloses.
+var joinedQuoteEscapes = map[byte]*strings.Replacer{
+	'\'': strings.NewReplacer(`'\''`, `'`, `'"'"'`, `'`, `\'`, `'`),
+	'"':  quotedShellEscapes,
+}
+
+// findJoinedQuoteEnd returns the index of the quote that closes the argument with which text begins, or 0.
+func findJoinedQuoteEnd(text string) int {
+	for i := 1; i < len(text); i++ {
+		switch {
+		case strings.HasPrefix(text[i:], `'\''`):
+			i += len(`\''`)
+		case strings.HasPrefix(text[i:], `'"'"'`):
+			i += len(`"'"'`)
+		case text[i] == '\\':
+			i++
+		case text[i] == text[0] && byteAt(text, i+1) <= ' ':
+			return i
+		}
+	}
+	return 0
 }
 
 // command is one element of a pipeline, in any syntax.
@@ -234,6 +265,7 @@ func (b *builder) addCommand(c command) string {
 		call.IsOutputRun = call.IsOutputRun || consumer.runsInput()
 	}
 	b.insertCall(min(index, len(b.script.Calls)), call)
+	b.addSavedCode(&c, &call)
 	return text + c.redirections
 }
 
@@ -250,15 +282,18 @@ func (b *builder) foldCase(text string) string {
 	if b.isPOSIX {
 		return text
 	}
-	return strings.ToLower(restoreBrackets(text))
+	return strings.ToLower(removeEscapeCharacters(text))
 }
 
 // readArguments returns the arguments that belong to a call, which excludes mentions and the commands that it runs.
 // nested is the text of those commands.
 func (b *builder) readArguments(c *command, call *Call) (arguments []word, nested string) {
 	name := call.Program
-	if c.document != "" && b.keepsText(c, c.document) {
-		c.redirections += " << " + c.document
+	if c.document != "" {
+		// A document that is run appears as a payload, without its mentions.
+		if reader := c.unwrap(); b.keepsText(&reader, c.document) && !reader.runsInput() {
+			c.redirections += " << " + c.document
+		}
 	}
 	if c.isGenuine() {
 		if kept, ok := b.removeMentions(c, call); ok {
@@ -269,6 +304,7 @@ func (b *builder) readArguments(c *command, call *Call) (arguments []word, neste
 		inner := c.withWords(c.words[start:])
 		inner.redirections = ""
 		inner.document = ""
+		b.setEnvironment(c.words[1:start])
 		return c.words[1:start], b.addNested(len(inner.words), func() string { return b.addCommand(inner) })
 	}
 	if b.isPOSIX {

@@ -41,6 +41,31 @@ func (n *normalizer) removeEscapes(text string) string {
 	return string(out)
 }
 
+// removeIdleCarets removes the carets that change nothing for cmd, so that the words between them can be recognized.
+func removeIdleCarets(text string) string {
+	var out strings.Builder
+	for {
+		start := strings.IndexByte(text, '^')
+		if start < 0 {
+			return joinRest(&out, text)
+		}
+		rest := strings.TrimLeft(text[start:], "^")
+		if isOneOf(byteAt(rest, 0), "&|<>()\"\r\n") {
+			start = len(text) - len(rest)
+		}
+		out.WriteString(text[:start])
+		text = rest
+	}
+}
+
+// removeEscapeCharacters removes the escapes that parsing has left, which are meant for a later reader of the text.
+func removeEscapeCharacters(text string) string {
+	if !strings.ContainsAny(text, "^`") && !strings.Contains(text, `\"`) {
+		return text
+	}
+	return new(normalizer).removeEscapes(text)
+}
+
 func lineBreakLength(text string) int {
 	switch {
 	case strings.HasPrefix(text, "\r\n"):
@@ -71,6 +96,7 @@ func isQuoteInsideWord(text string, i int) bool {
 // as in "rundll32 a.dll,Start", stay. A text whose first word is not cmd is returned unchanged.
 func replaceSeparators(text string) string {
 	const separators = ",; \t"
+	const maxLeadingWords = 8 // with their gaps; a later switch is another program's
 	if !strings.ContainsAny(text, ",;") {
 		return text
 	}
@@ -89,7 +115,7 @@ func replaceSeparators(text string) string {
 		gap := rest[end : len(rest)-len(next)]
 		isSwitch := len(word) == 2 && word[0] == '/'
 		// The gap is not part of an argument if it follows cmd or a switch, or has several commas or semicolons.
-		if len(words) == 0 || isSwitch || strings.Count(gap, ",")+strings.Count(gap, ";") > 1 {
+		if len(words) == 0 || isSwitch && len(words) < maxLeadingWords || strings.Count(gap, ",")+strings.Count(gap, ";") > 1 {
 			gap = " "
 		}
 		words = append(words, word, gap)

@@ -4,6 +4,11 @@ package cmdline
 type deferredCode struct {
 	// functions holds a reader of the body of each function. It is nil once the function has been called.
 	functions map[string]func() string
+	// conditionalCalls holds the functions that a branch has called.
+	conditionalCalls map[string]bool
+	repeatedCalls    int
+	// savedTexts holds what the script has written to files, by their names.
+	savedTexts map[string][]string
 	// data holds the strings that the script assigns or passes around, and encoded holds those that it decodes.
 	data, encoded []string
 	// evaluatesData is set if the script runs a string whose value is not known.
@@ -13,6 +18,7 @@ type deferredCode struct {
 func (b *builder) defineFunction(name string, addBody func() string) {
 	if b.functions == nil {
 		b.functions = map[string]func() string{}
+		b.conditionalCalls = map[string]bool{}
 	}
 	b.functions[name] = addBody
 }
@@ -23,13 +29,23 @@ func (b *builder) isRedefined(name string) bool {
 	return isDefined && !isLogFunction(name)
 }
 
-// callFunction adds the body of a function as started, if the script itself has defined it.
+// callFunction adds the body of a function as run, if the script itself has defined it.
 func (b *builder) callFunction(name string) {
-	if addBody := b.functions[name]; addBody != nil && !b.isLoaded {
-		b.functions[name] = nil
-		b.addPayload(b.addNested(0, addBody))
+	addBody := b.functions[name]
+	if addBody == nil || b.isDormant || b.isLoaded && b.conditionalCalls[name] {
+		return
 	}
+	if b.isLoaded {
+		b.conditionalCalls[name] = true
+		b.addNested(functionCallCost, addBody) // the definition has given the loaded text
+		return
+	}
+	b.functions[name] = nil
+	b.addPayload(b.addNested(functionCallCost, addBody))
 }
+
+// functionCallCost is what a call takes from the budget, which limits the work for functions that define functions.
+const functionCallCost = 1024
 
 // addEvaluatedData adds the strings that may be code. If the script runs a string of unknown value, any of its data may
 // be that string.
@@ -39,15 +55,12 @@ func (b *builder) addEvaluatedData() {
 		syntax = posixSyntax
 	}
 	add := func(text string, isStarted bool) {
-		// Data need not be valid code, so its syntax is not held against the script.
-		wasUnparsed := b.script.Unparsed
-		addCode := func() string { return b.addNested(len(text), func() string { return b.addCode(syntax, text) }) }
+		addCode := func() string { return b.addPossibleCode(syntax, text) }
 		if isStarted {
 			b.addPayload(addCode())
 		} else {
 			b.addPayload(b.addLoaded(addCode))
 		}
-		b.script.Unparsed = wasUnparsed || b.budget < MaxBytes
 	}
 	for range maxLayers {
 		encoded := b.encoded

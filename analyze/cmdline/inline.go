@@ -18,7 +18,8 @@ var (
 		`(?m:(?:^| )# .*$)`,
 	}, "|"))
 	// inlineExecution matches a means by which such code could run one of its own strings.
-	inlineExecution = lazyregexp.New(`\b(?:eval|exec|system|popen|subprocess|spawn|passthru|shell_exec|qx)|[$#@]\{|` + "`")
+	inlineExecution = lazyregexp.New(`\b(?:eval|exec|system|popen|subprocess|spawn|passthru|shell_exec|qx|` +
+		`Popen|getoutput|check_)|[$#@]\{|` + "`")
 
 	inlineInterpreters = newSet("python perl ruby php")
 )
@@ -45,4 +46,35 @@ func removeInlineMentions(name string, c *command) ([]word, bool) {
 		}
 	}
 	return arguments, found
+}
+
+var (
+	// inlineCommand captures the string or the list that such code, or that of awk, gives to the system to run.
+	inlineCommand = lazyregexp.New(`\b(?:system|[pP]open|passthru|shell_exec|execSync|getoutput|check_output|check_call|` +
+		`subprocess\.(?:run|call)|os\.execute) ?\(? ?(` + inlineLiteral + `|\[(?:\s*` + inlineLiteral + `,?)+\])`)
+	inlineString = lazyregexp.New(inlineLiteral)
+	// scriptHostCommand does the same for VBScript and JScript.
+	scriptHostCommand = lazyregexp.New(`(?i)\.(?:run|exec) ?\(? ?(?:"+([^"]+)|'([^']+))`)
+)
+
+// addInlineCommands adds the commands that the code of an interpreter runs, as far as they are literal.
+func (b *builder) addInlineCommands(code string) {
+	syntax := cmdSyntax
+	if b.isPOSIX {
+		syntax = posixSyntax
+	}
+	for _, match := range inlineCommand.FindAllStringSubmatch(code, maxArguments) {
+		texts := inlineString.FindAllString(match[1], -1)
+		for i, literal := range texts {
+			texts[i] = literal[strings.IndexAny(literal, `'"`)+1 : len(literal)-1]
+			if literal[0] != 'r' {
+				texts[i] = decodeEscapes(texts[i])
+			}
+		}
+		if len(texts) == 1 {
+			b.addPayload(b.addPossibleCode(syntax, texts[0]))
+			continue
+		}
+		b.addNested(len(match[1]), func() string { return b.addCommand(command{syntax: syntax, words: newWords(texts)}) })
+	}
 }

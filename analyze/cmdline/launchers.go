@@ -2,71 +2,179 @@ package cmdline
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	"fengsui/analyze/program"
-	"fengsui/internal/strutil"
 )
 
 // wrapper describes a program that runs the rest of its command line.
 type wrapper struct {
-	valueOptions string // the options that take a value
-	operands     int    // its own, before the command
+	letters  string // the short options that take a value
+	names    string // the long ones
+	operands int    // its own, before the command
+	// verbs lists the operands of which one must precede the command, if there are any.
+	verbs string
+	// takesLine is set if the program may be given the command as one argument, which it splits or gives to a shell.
+	takesLine bool
 }
 
+var containerWrapper = wrapper{letters: "euwH", names: "env env-file user workdir host", operands: 2, verbs: "exec"}
+
 var wrappers = map[string]wrapper{
-	"sudo":        {valueOptions: "-u -g -p -C -D -R -h -r -t -T -U --user --group"},
-	"doas":        {valueOptions: "-u"},
-	"pkexec":      {valueOptions: "--user"},
-	"nohup":       {},
-	"setsid":      {},
-	"busybox":     {},
-	"builtin":     {},
-	"stdbuf":      {},
-	"time":        {},
-	"unshare":     {},
-	"systemd-run": {valueOptions: "-u -p --unit --on-calendar --on-active"},
-	"exec":        {valueOptions: "-a"},
-	"env":         {valueOptions: "-u -C"},
-	"nice":        {valueOptions: "-n"},
-	"ionice":      {valueOptions: "-c -n"},
-	"watch":       {valueOptions: "-n"},
-	"proxychains": {valueOptions: "-f"},
-	"nsenter":     {valueOptions: "-t --target"},
-	"xargs":       {valueOptions: "-I -n -P -d -L -a -E -s"},
-	"timeout":     {valueOptions: "-s -k", operands: 1},
-	"chroot":      {operands: 1},
-	"taskset":     {operands: 1},
+	"sudo":         {letters: "ugpCDRhrtTU", names: "user group prompt chdir chroot host role type", takesLine: true},
+	"doas":         {letters: "uC"},
+	"pkexec":       {letters: "u", names: "user"},
+	"runuser":      {letters: "ugGsw", names: "user group supp-group shell"},
+	"setpriv":      {names: "reuid regid ruid rgid euid egid groups inh-caps ambient-caps bounding-set pdeathsig"},
+	"sg":           {operands: 1, takesLine: true},
+	"gosu":         {operands: 1},
+	"command":      {},
+	"builtin":      {},
+	"exec":         {letters: "a"},
+	"nohup":        {},
+	"setsid":       {},
+	"busybox":      {},
+	"toybox":       {},
+	"fakeroot":     {letters: "is"},
+	"unbuffer":     {},
+	"prlimit":      {},
+	"daemonize":    {letters: "ceEolpu"},
+	"stdbuf":       {letters: "ioe", names: "input output error"},
+	"time":         {letters: "fo", names: "format output"},
+	"strace":       {letters: "abeEIoOpPsSuX"},
+	"ltrace":       {letters: "aAelnopsux"},
+	"unshare":      {letters: "RwSG", names: "root wd setuid setgid propagation map-user map-group"},
+	"systemd-run":  {letters: "upEHM", names: "unit property setenv uid gid description slice on-calendar on-active working-directory"},
+	"env":          {letters: "uCa", names: "unset chdir argv0", takesLine: true},
+	"nice":         {letters: "n", names: "adjustment"},
+	"ionice":       {letters: "cn", names: "class classdata"},
+	"numactl":      {letters: "imNCp"},
+	"watch":        {letters: "n", names: "interval", takesLine: true},
+	"proxychains":  {letters: "f"},
+	"proxychains4": {letters: "f"},
+	"torsocks":     {letters: "upaP"},
+	"sshpass":      {letters: "pfdP"},
+	"nsenter":      {letters: "tSG", names: "target setuid setgid"},
+	"xargs":        {letters: "InPdLaEs", names: "max-args max-procs delimiter arg-file max-chars"},
+	"screen":       {letters: "ScehptT"},
+	"tmux":         {letters: "sntcxyLSfe", operands: 1, verbs: "new new-session new-window neww split-window run-shell", takesLine: true},
+	"timeout":      {letters: "sk", names: "signal kill-after", operands: 1},
+	"flock":        {letters: "wE", names: "timeout wait conflict-exit-code", operands: 1},
+	"chroot":       {names: "userspec groups", operands: 1},
+	"taskset":      {operands: 1},
+	"chrt":         {operands: 1},
+	"setarch":      {operands: 1},
+	"ip":           {operands: 3, verbs: "exec"},
+	"docker":       containerWrapper,
+	"podman":       containerWrapper,
+	"kubectl":      {letters: "nc", names: "namespace container context kubeconfig", operands: 2, verbs: "exec"},
+}
+
+// takesNextWord reports whether the value of an option is the next argument.
+func (w wrapper) takesNextWord(option string) bool {
+	if name, isLong := strings.CutPrefix(option, "--"); isLong {
+		return slices.Contains(strings.Fields(w.names), name)
+	}
+	return strings.IndexAny(option, w.letters) == len(option)-1
+}
+
+// findCommand returns the index of the word that follows the wrapper's options and operands, or 0.
+func (w wrapper) findCommand(words []word) int {
+	hasVerb := w.verbs == ""
+	for i := 1; i < len(words); i++ {
+		switch text := words[i].text; {
+		case strings.HasPrefix(text, "-"):
+			if w.takesNextWord(text) {
+				i++
+			}
+		case byteAt(text, len(leadingWord(text))) == '=': // an environment variable
+		case w.operands > 0:
+			w.operands--
+			hasVerb = hasVerb || slices.Contains(strings.Fields(w.verbs), text)
+		case hasVerb:
+			return i
+		default:
+			return 0
+		}
+	}
+	return 0
 }
 
 // findWrappedCommand returns the index of the word at which the command begins that c runs, or 0.
 func findWrappedCommand(name string, c *command) int {
-	if c.syntax != posixSyntax {
+	if c.syntax != posixSyntax || len(c.words) < 2 {
 		return 0
 	}
 	w, isWrapper := wrappers[name]
-	// The kernel starts a script by putting its interpreter in front of it.
-	if kind := program.KindOf(name, ""); kind == program.Shell || kind == program.Interpreter {
-		isScript := len(c.words) > 1 && !c.words[1].hasCode && !strings.HasPrefix(c.words[1].text, "-")
-		isWrapper = isScript
+	if !isWrapper {
+		return findScriptFile(name, c.words)
 	}
-	if !isWrapper && (name != "command" || hasAnyWord(c.words, "-v", "-V")) {
-		return 0
-	}
-	for i := 1; i < len(c.words); i++ {
-		switch text := c.words[i].text; {
-		case strings.HasPrefix(text, "-"):
-			if slices.Contains(strings.Fields(w.valueOptions), text) {
-				i++
-			}
-		case strings.Contains(text, "=") && !strings.HasPrefix(text, "/"): // an environment variable
-		case w.operands > 0:
-			w.operands--
-		default:
-			return i
-		}
+	start := w.findCommand(c.words)
+	own := c.words[:start]
+	switch {
+	case start == 0, w.takesLine && strings.ContainsAny(c.words[start].text, " \n"):
+	case name == "command" && hasAnyWord(own, "-v", "-V"), name == "sudo" && hasAnyWord(own, "-l", "--list"):
+	case name == "runuser" && !slices.ContainsFunc(own, isUserOption):
+	case slices.Contains(shellCallers, name) && slices.ContainsFunc(own, func(w word) bool { return isScriptOption(w.text) }):
+	default:
+		return start
 	}
 	return 0
+}
+
+func isUserOption(w word) bool {
+	return strings.HasPrefix(w.text, "-u") || strings.HasPrefix(w.text, "--user")
+}
+
+// findScriptFile returns the index of the script that an interpreter runs, or 0. The kernel starts a script by putting
+// its interpreter in front of it.
+func findScriptFile(name string, words []word) int {
+	start := 1
+	if kind := program.KindOf(name, ""); kind == program.Shell {
+		operand, options := findShellOperand(words[1:])
+		if strings.ContainsAny(options, "csn") {
+			return 0
+		}
+		start += operand
+	} else if kind != program.Interpreter {
+		return 0
+	}
+	if start == len(words) || words[start].hasCode || strings.HasPrefix(words[start].text, "-") {
+		return 0
+	}
+	return start
+}
+
+// findShellOperand returns the index of the first operand among the arguments of a shell, and the letters of the options
+// before it. With the option c, that operand is the script.
+func findShellOperand(arguments []word) (index int, options string) {
+	var letters strings.Builder
+	for ; index < len(arguments); index++ {
+		switch text := arguments[index].text; {
+		case text == "--" || text == "-":
+			return index + 1, letters.String()
+		case !isOneOf(byteAt(text, 0), "-+") || strings.ContainsAny(text, " \n"):
+			return index, letters.String()
+		case text == "--rcfile" || text == "--init-file":
+			index++
+		case text == "--command", strings.EqualFold(text, "-command"):
+			letters.WriteByte('c')
+		case !strings.HasPrefix(text, "--"):
+			letters.WriteString(text[1:])
+			index += strings.Count(text, "o") + strings.Count(text, "O")
+		}
+	}
+	return len(arguments), letters.String()
+}
+
+// setEnvironment remembers the variables that are set among the arguments of a wrapper.
+func (b *builder) setEnvironment(arguments []word) {
+	for _, argument := range arguments {
+		if name, value, ok := strings.Cut(argument.text, "="); ok && name == leadingWord(name) {
+			b.setVariable(name, []string{value})
+		}
+	}
 }
 
 // unwrap returns the command that c finally runs, through wrappers such as sudo.
@@ -86,17 +194,16 @@ func (c *command) unwrap() command {
 // readLinuxLauncher adds the commands that a Linux program is given to run. Its results are those of readArguments.
 func (b *builder) readLinuxLauncher(name string, c *command) (arguments []word, nested string) {
 	arguments = c.words[1:]
-	addScript := func(words []word) string {
-		text := joinTexts(words)
-		if c.isJoined && len(words) > 1 {
-			text = joinRaw(words)
-		}
-		return b.addNested(len(text), func() string { return b.addShell(text) })
-	}
 	switch {
+	case len(arguments) == 0:
+		return arguments, ""
 	case name == "eval":
-		b.evaluatesData = b.evaluatesData || slices.ContainsFunc(arguments, func(w word) bool { return w.isUnknown })
-		return nil, addScript(arguments)
+		return nil, b.addScriptWords(c, withoutLeadingOptions(arguments))
+	case name == "trap" && len(arguments) > 1:
+		operands := withoutLeadingOptions(arguments)
+		condition := alwaysIf(hasAnyWord(operands, "EXIT", "0", "DEBUG"))
+		b.addPayload(b.addBranch(condition, func() string { return b.addScriptWords(c, operands[:min(len(operands), 1)]) }))
+		return arguments, ""
 	case name == "find":
 		return b.readFind(c)
 	case name == "ssh":
@@ -105,22 +212,99 @@ func (b *builder) readLinuxLauncher(name string, c *command) (arguments []word, 
 			return arguments, ""
 		}
 		// The command runs on another host.
-		return arguments[:start], b.addLoaded(func() string { return addScript(arguments[start:]) })
+		return arguments[:start], b.addLoaded(func() string { return b.addScriptWords(c, arguments[start:]) })
+	case name == "awk", program.KindOf(name, "") == program.Interpreter:
+		b.addInlineCommands(joinTexts(arguments))
+	case slices.Contains(shellCallers, name):
+		if all, start := findScriptValue(arguments); start > 0 {
+			return all[:start], b.addScriptOperand(c, all[start:])
+		}
 	}
-	takesScript := program.KindOf(name, "") == program.Shell || slices.Contains(shellCallers, name)
-	for i := range max(len(arguments)-1, 0) {
-		// Any program may be given a shell to run, as in "docker exec web sh -c id".
-		takesScript = takesScript || program.KindOf(arguments[i].text, "") == program.Shell
-		if !takesScript || !isScriptOption(arguments[i].text) {
+	if w := wrappers[name]; w.takesLine {
+		if start := w.findCommand(c.words); start > 0 && strings.ContainsAny(c.words[start].text, " \n") {
+			return c.words[1:start], b.addScriptWords(c, c.words[start:])
+		}
+	}
+	// Any program may be given a shell to run, as in "docker run alpine sh -c id".
+	for i := 0; i < len(arguments); i++ {
+		isShell := i == 0 && (program.KindOf(name, "") == program.Shell || c.words[0].isUnknown && shellVariables[c.words[0].text])
+		if !isShell && program.KindOf(c.words[i].text, "") != program.Shell {
 			continue
 		}
-		if c.isJoined {
-			return arguments[:i+1], addScript(arguments[i+1:])
+		start, options := findShellOperand(arguments[i:])
+		i += start
+		if strings.Contains(options, "c") && i < len(arguments) {
+			// Rules know the usual spelling, which has no "--".
+			own := slices.DeleteFunc(slices.Clone(arguments[:i]), func(w word) bool { return w.text == "--" })
+			return own, b.addScriptOperand(c, arguments[i:])
 		}
-		b.evaluatesData = b.evaluatesData || arguments[i+1].isUnknown
-		return arguments[:i+1], strings.TrimSpace(addScript(arguments[i+1:i+2]) + " " + joinRaw(arguments[i+2:]))
 	}
 	return arguments, ""
+}
+
+var shellVariables = newSet("$SHELL $BASH $0")
+
+// addScriptWords reads the script that results from joining words. Its output is that of c.
+func (b *builder) addScriptWords(c *command, words []word) string {
+	b.evaluatesData = b.evaluatesData || slices.ContainsFunc(words, func(w word) bool { return w.isUnknown })
+	text := joinTexts(words)
+	if c.isJoined && len(words) > 1 {
+		text = joinRaw(words)
+		if isQuote(text[0]) && strings.Contains(words[0].text, " ") {
+			text = removeEnclosingQuotes(text)
+		}
+	}
+	output := shellOutput{consumers: c.consumers, isCaptured: c.isCaptured}
+	if len(c.outputs) > 0 {
+		output.consumers = []command{{words: newWords([]string{"cat"}), outputs: c.outputs}}
+	}
+	return b.addNested(len(text), func() string { return b.addShellWithOutput(text, output) })
+}
+
+// removeEnclosingQuotes removes the quote with which text begins, and the last of that kind.
+func removeEnclosingQuotes(text string) string {
+	if end := strings.LastIndexByte(text, text[0]); end > 0 {
+		return text[1:end] + text[end+1:]
+	}
+	return text[1:]
+}
+
+// addScriptOperand reads the script of "sh -c". The words after it are its name and its parameters.
+func (b *builder) addScriptOperand(c *command, words []word) string {
+	if c.isJoined {
+		return b.addScriptWords(c, words)
+	}
+	if len(words) > 1 {
+		b.setParameters(words[1:])
+	}
+	return strings.TrimSpace(b.addScriptWords(c, words[:1]) + " " + joinRaw(words[1:]))
+}
+
+// setParameters sets $0 to $9, $@ and $*.
+func (b *builder) setParameters(words []word) {
+	const singleDigits = 10
+	texts := textsOf(words)
+	for i := range min(len(texts), singleDigits) {
+		b.setVariable(strconv.Itoa(i), texts[i:i+1])
+	}
+	b.setVariable("@", texts[1:])
+	b.setVariable("*", texts[1:])
+}
+
+// findScriptValue returns the arguments of su or a similar program, with the value of the option -c as a word of its own,
+// and the index of that word or 0.
+func findScriptValue(arguments []word) (all []word, index int) {
+	for i, w := range arguments {
+		if isScriptOption(w.text) && i+1 < len(arguments) {
+			return arguments, i + 1
+		}
+		for _, option := range []string{"--command=", "--session-command=", "-c"} {
+			if script, ok := strings.CutPrefix(w.text, option); ok && script != "" {
+				return slices.Concat(arguments[:i], newWords([]string{"-c", script}), arguments[i+1:]), i + 1
+			}
+		}
+	}
+	return arguments, 0
 }
 
 // findRemoteCommand returns the index of the word that follows the host among the arguments of ssh.
@@ -147,7 +331,8 @@ var shellCallers = []string{"su", "runuser", "script", "flock", "sg"}
 // isScriptOption reports whether an option is -c, alone or with other letters.
 func isScriptOption(option string) bool {
 	letters, ok := strings.CutPrefix(option, "-")
-	return option == "--command" || ok && len(letters) <= 4 && leadingWord(letters) == letters && strings.Contains(letters, "c")
+	isLong := option == "--command" || option == "--session-command"
+	return isLong || ok && len(letters) <= 4 && leadingWord(letters) == letters && strings.HasSuffix(letters, "c")
 }
 
 // readFind adds the command that find runs for each file.
@@ -163,122 +348,13 @@ func (b *builder) readFind(c *command) (arguments []word, nested string) {
 	}
 	inner := command{words: arguments[start:end], isJoined: c.isJoined}
 	nested = b.addNested(end-start, func() string { return b.addCommand(inner) })
-	return arguments[:start], nested + " " + joinRaw(arguments[end:])
-}
-
-// windowsLaunchers have a command line among their arguments, either as one argument or as their last ones.
-var windowsLaunchers = newSet("wmic winrs runas forfiles schtasks at psexec conhost pcalua scriptrunner nircmd nsudo " +
-	"invoke-wmimethod")
-
-// readWindowsLauncher adds the commands that a Windows program is given to run. Its results are those of readArguments.
-func (b *builder) readWindowsLauncher(name string, c *command) (arguments []word, nested string) {
-	arguments = c.words[1:]
-	hasUnknown := slices.ContainsFunc(arguments, func(w word) bool { return w.isUnknown || w.hasCode })
-	switch name {
-	case "cmd":
-		b.evaluatesData = b.evaluatesData || hasUnknown
-		return b.readCmdArguments(arguments)
-	case "powershell":
-		b.evaluatesData = b.evaluatesData || hasUnknown
-		return b.readPowerShellArguments(arguments)
-	case "invoke-expression":
-		code := withoutLeadingOptions(arguments)
-		b.evaluatesData = b.evaluatesData || hasUnknown || len(code) == 0
-		if text := joinTexts(code); !slices.ContainsFunc(code, func(w word) bool { return w.hasCode }) {
-			b.addPayload(b.addNested(len(text), func() string { return b.addPowerShell(text) }))
-		}
-	case "start", "call", "start-process":
-		b.addEmbeddedLine(joinStartedLine(name, arguments))
-	default:
-		b.addEmbeddedCommands(name, arguments)
+	if end == len(arguments) {
+		return arguments[:start], nested
 	}
-	return arguments, ""
-}
-
-// addEmbeddedLine adds the calls of a command line that stays in the text of the command around it.
-func (b *builder) addEmbeddedLine(line string) {
-	b.addNested(len(line), func() string { return b.addWindowsLine(line) })
-}
-
-// addEmbeddedCommands looks for command lines in the arguments of any program. That of a shell is recognized anywhere.
-func (b *builder) addEmbeddedCommands(name string, arguments []word) {
-	isLauncher := windowsLaunchers[name]
-	for i, argument := range arguments {
-		text := argument.text
-		if argument.hasCode {
-			continue
-		}
-		if inner := program.Name(text); inner == "cmd" || inner == "powershell" || inner == "pwsh" {
-			if i+1 < len(arguments) {
-				b.addEmbeddedLine(joinRaw(arguments[i:]))
-			}
-			return
-		}
-		switch start := findShellCall(text); {
-		case start >= 0:
-			b.addEmbeddedLine(text[start:])
-		case !isLauncher:
-		case strings.Contains(text, " "):
-			b.addEmbeddedLine(text)
-		case name != "schtasks" && name != "wmic" && isLetter(byteAt(text, 0)) && i < maxLauncherWords:
-			// It is not known which word is the program, so each is tried.
-			b.addEmbeddedLine(joinRaw(arguments[i:]))
-			return
-		}
-	}
-}
-
-// maxLauncherWords limits the arguments of a launcher that may stand before its command.
-const maxLauncherWords = 12
-
-// findShellCall returns where a text calls cmd or PowerShell with arguments, or -1.
-func findShellCall(text string) int {
-	if !strings.Contains(text, " ") {
-		return -1
-	}
-	first := -1
-	for i := len(text) - 1; i >= 0; i-- {
-		if c := text[i] | 0x20; c != 'c' && c != 'p' || isAlphanumeric(byteAt(text, i-1)) {
-			continue
-		}
-		for _, call := range []string{"cmd /", "cmd.exe /", "powershell -", "powershell.exe ", "powershell /", "pwsh -"} {
-			if strutil.HasPrefixFold(text[i:], call) {
-				first = i
-			}
-		}
-	}
-	return first
-}
-
-var startProcessValueOptions = newSet("-windowstyle -verb -workingdirectory -credential -redirectstandardoutput " +
-	"-redirectstandarderror -redirectstandardinput -erroraction")
-
-// joinStartedLine returns the command line that start, call or Start-Process runs.
-func joinStartedLine(name string, arguments []word) string {
-	if name != "start-process" {
-		if name == "start" && len(arguments) > 1 && strings.HasPrefix(arguments[0].raw, `"`) {
-			arguments = arguments[1:] // the window's title
-		}
-		for len(arguments) > 0 && strings.HasPrefix(arguments[0].text, "/") {
-			arguments = arguments[1:]
-		}
-		return joinRaw(arguments)
-	}
-	var parts []string
-	for i := 0; i < len(arguments); i++ {
-		w := arguments[i]
-		switch option := strings.ToLower(w.raw); {
-		case option == "-filepath" && i+1 < len(arguments):
-			i++
-			parts = slices.Insert(parts, 0, arguments[i].raw)
-		case startProcessValueOptions[option]:
-			i++
-		case slices.Contains(parametersByCmdlet[name], strings.TrimPrefix(option, "-")) && option[0] == '-':
-		case len(parts) == 0 && (i == 0 || !strings.EqualFold(arguments[i-1].raw, "-argumentlist")):
-			parts = append(parts, w.raw)
-		default:
-			parts = append(parts, w.text)
-		}
-	}
-	return strings.Join(parts, " ")
+	// A further command may follow.
+	rest := c.withWords(arguments[end:])
+	return arguments[:start], nested + " " + arguments[end].raw + " " + b.addNested(0, func() string {
+		own, further := b.readFind(&rest)
+		return joinRaw(own) + " " + further
+	})
 }

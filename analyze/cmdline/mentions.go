@@ -1,6 +1,7 @@
 package cmdline
 
 import (
+	"encoding/hex"
 	"path"
 	"slices"
 	"strings"
@@ -25,7 +26,6 @@ var (
 		"sort-object measure-object format-table format-list convertto-json")
 
 	documentExtensions = newSet(".txt .log .md .csv .out .err .json .html")
-	scriptExtensions   = newSet(".sh .bat .cmd .ps1")
 )
 
 // isDocument reports whether what is written to a file is only for people to read.
@@ -60,13 +60,13 @@ func (b *builder) removeMentions(c *command, call *Call) ([]word, bool) {
 	case b.isRedefined(name):
 		return nil, false
 	case isPrinter, fileWriters[name] && c.syntax == powerShellSyntax:
-		if b.keepsText(c, joinTexts(withoutLeadingOptions(arguments))) {
+		if b.keepsText(c, c.printedText(name)) {
 			return arguments, true
 		}
 		return keepCode(arguments), true
 	case slashSwitchPrograms[name] && !b.isPOSIX && hasAnyWord(arguments, "/?"): // it only prints its help
 		return keepCode(arguments), true
-	case commentators[name], name == "git" && hasAnyWord(arguments, "commit", "grep", "log", "tag"):
+	case commentators[name], name == "git" && hasAnyWord(arguments, "commit", "grep", "log", "tag") && arguments[0].text != "-c":
 		return keepCode(arguments), true
 	case isLogFunction(name) && c.executable == "":
 		b.data = append(b.data, joinTexts(arguments))
@@ -108,67 +108,103 @@ type textUse uint8
 const (
 	shown    textUse = iota // a person reads it
 	passedOn                // a program or a file of unknown purpose gets it
-	saved                   // it is written to a script
 	run
 )
 
+// textFlow says where the text goes that a command puts out.
+type textFlow struct {
+	use    textUse
+	files  []string
+	runner string // the program that runs it
+}
+
 // findTextUse returns what becomes of the text that a command puts out.
-func (c *command) findTextUse() textUse {
-	use := shown
+func (c *command) findTextUse() textUse { return c.followText().use }
+
+func (c *command) followText() textFlow {
+	var flow textFlow
 	name := c.programName()
 	// A program that is given a here-document need not print it.
 	if c.isCaptured || c.document != "" && name != "cat" && !fileWriters[name] && !commentators[name] {
-		use = passedOn
+		flow.use = passedOn
 	}
 	if c.document != "" && c.runsInput() {
-		return run
+		return textFlow{use: run, runner: name}
 	}
-	files := slices.Concat(c.outputs, listWrittenFiles(name, c))
+	flow.files = c.appendDestinations(nil, name)
 	for i := range c.consumers {
 		consumer := c.consumers[i].unwrap()
 		name := consumer.programName()
 		switch {
 		case consumer.runsInput():
-			return run
+			return textFlow{use: run, runner: name}
 		case !filters[name] && !fileWriters[name] && !commentators[name] && !printers[name]:
-			use = passedOn
+			flow.use = passedOn
 		}
-		files = slices.Concat(files, consumer.outputs, listWrittenFiles(name, &consumer))
+		flow.files = consumer.appendDestinations(flow.files, name)
 	}
-	for _, file := range files {
-		switch {
-		case scriptExtensions[strings.ToLower(path.Ext(file))]:
-			return saved
-		case !isDocument(file):
-			use = passedOn
-		}
+	if slices.ContainsFunc(flow.files, func(file string) bool { return !isDocument(file) || isStartupFile(file) }) {
+		flow.use = passedOn
 	}
-	return use
+	return flow
+}
+
+// appendDestinations appends the files to which a command writes its input.
+func (c *command) appendDestinations(files []string, name string) []string {
+	if name == "crontab" {
+		files = append(files, userCronTable)
+	}
+	return slices.Concat(files, c.outputs, listWrittenFiles(name, c))
 }
 
 // keepsText reports whether a text that a command puts out is more than a mention. If it is code, its calls are added.
 func (b *builder) keepsText(c *command, text string) bool {
-	use := c.findTextUse()
-	isDecoded := slices.ContainsFunc(c.consumers, func(consumer command) bool { return consumer.programName() == "base64" })
-	if isDecoded && (use == run || use == saved || c.isCaptured) {
-		text = b.decodeText(decodeBase64(text))
-		b.found |= Base64
-	}
-	addCode := func() string {
-		return b.addNested(len(text), func() string { return b.addCode(c.syntax, text) })
+	flow := c.followText()
+	decoded, isDecoded := b.decodeOutput(c, text)
+	if isDecoded {
+		text = decoded
+		if flow.use == run || c.isCaptured || slices.ContainsFunc(flow.files, isScriptFile) {
+			b.found |= Base64
+		}
 	}
 	switch {
-	case use == run, isDecoded && c.isCaptured:
-		b.addPayload(addCode())
-	case use == saved:
-		// Saved text may be in any language, so its syntax is not held against the script.
-		wasUnparsed := b.script.Unparsed
-		b.addPayload(b.addLoaded(addCode))
-		b.script.Unparsed = wasUnparsed || b.budget < MaxBytes
-	case use == shown && c.syntax == powerShellSyntax && fileWriters[c.programName()]:
-		b.data = append(b.data, text) // the script may read the file again, and run it
+	case flow.use == run && program.KindOf(flow.runner, "") == program.Interpreter:
+		b.addPayload(text)
+		b.addInlineCommands(text)
+	case flow.use == run, isDecoded && c.isCaptured:
+		b.addPayload(b.addNested(len(text), func() string { return b.addCode(syntaxOfProgram(flow.runner, c.syntax), text) }))
+	case c.isCaptured, c.syntax == powerShellSyntax && fileWriters[c.programName()]:
+		b.data = append(b.data, text) // the script may read the variable or the file again, and run it
 	}
-	return use != shown
+	for _, file := range flow.files {
+		b.saveText(file, text, c.syntax)
+	}
+	return flow.use != shown
+}
+
+// decodeOutput returns the text that results if the command or a later element of its pipeline decodes it.
+func (b *builder) decodeOutput(c *command, text string) (string, bool) {
+	for _, element := range append([]command{*c}, c.consumers...) {
+		switch name := element.programName(); {
+		case name == "base64", name == "openssl" && hasAnyWord(element.words, "base64", "-base64", "-a"):
+			return b.decodeText(decodeBase64(strings.ReplaceAll(text, "\n", ""))), true
+		case name == "xxd":
+			data, _ := hex.DecodeString(strings.Join(strings.Fields(text), "")) // a cut text yields its beginning
+			return decodePlainText(data), true
+		}
+	}
+	return text, false
+}
+
+// syntaxOfProgram returns the language that a program reads, or else usual.
+func syntaxOfProgram(name string, usual language) language {
+	switch {
+	case usual != posixSyntax && name == "cmd":
+		return cmdSyntax
+	case usual != posixSyntax && name == "powershell":
+		return powerShellSyntax
+	}
+	return usual
 }
 
 func (b *builder) addCode(syntax language, text string) string {
@@ -187,9 +223,18 @@ func (c *command) runsInput() bool {
 	switch name {
 	case "invoke-expression", "eval", "source", ".", "at", "batch":
 		return true
+	case "su", "sudo":
+		return !hasAnyWord(c.words, "-c")
 	}
 	if kind := program.KindOf(name, ""); kind != program.Shell && kind != program.Interpreter {
 		return false
+	}
+	if c.syntax == posixSyntax && program.KindOf(name, "") == program.Shell {
+		start, options := findShellOperand(c.words[1:])
+		// xargs may supply the script.
+		if start == len(c.words)-1 || strings.Contains(options, "s") || c.words[start+1].text == "{}" {
+			return true
+		}
 	}
 	// With an operand, an interpreter runs that, and its input is data.
 	operands := withoutLeadingOptions(c.words[1:])
@@ -208,6 +253,9 @@ func splitSearch(name string, c *command) (arguments, patterns []word, ok bool) 
 		options = selectStringOptions
 	case isWindows && (name == "findstr" || name == "find"):
 		options = searchOptions{prefixes: "/-"}
+	case name == "pgrep", name == "pidof", name == "pkill", name == "killall":
+		arguments, patterns = splitProcessSearch(name, c)
+		return arguments, patterns, true
 	case name == "journalctl":
 		options = searchOptions{prefixes: "-", pattern: grepOptions.pattern + " -g --grep", hasNoPatternOperand: true}
 	case name == "sed" && !slices.ContainsFunc(arguments, isInPlaceOption):
@@ -223,6 +271,37 @@ func splitSearch(name string, c *command) (arguments, patterns []word, ok bool) 
 	}
 	return arguments, patterns, true
 }
+
+// splitProcessSearch is splitSearch for a program that finds processes by a pattern. If it stops them, the name with which
+// the pattern begins stays among its arguments, but not in its text.
+func splitProcessSearch(name string, c *command) (arguments, patterns []word) {
+	all := c.words[1:]
+	start := 0
+	for start < len(all) && strings.HasPrefix(all[start].text, "-") && (start == 0 || all[start-1].text != "--") {
+		if processSearchOptions[all[start].text] {
+			start++
+		}
+		start++
+	}
+	// The last word is the pattern, even if it looks like an option.
+	start = max(min(start, len(all)-1), 0)
+	arguments, patterns = slices.Clone(all[:start]), all[start:]
+	for _, pattern := range patterns {
+		target, _, _ := strings.Cut(pattern.text, " ")
+		isSignal := target == "-HUP" || target == "-USR1"
+		isName := !strings.HasPrefix(target, "-") && !strings.Contains(target, ":") && !pattern.hasCode
+		switch {
+		case strings.Contains(name, "kill") && (isName || isSignal):
+			arguments = append(arguments, word{text: target})
+		case c.isCaptured && target == leadingWord(target): // another command acts on that program
+			arguments = append(arguments, word{text: target, raw: target})
+		}
+	}
+	return arguments, patterns
+}
+
+// processSearchOptions are the options of pkill and its relatives that take a value.
+var processSearchOptions = newSet("-u -U -g -G -P -s -t -F --signal --user")
 
 // moveListedPatterns moves the further items of a list of patterns, which Select-String's arguments are split into.
 func moveListedPatterns(all, patterns []word) (arguments, allPatterns []word) {

@@ -95,6 +95,15 @@ func decodePlainText(data []byte) string {
 	return ""
 }
 
+// decodeCommand returns the value of -EncodedCommand. It may be mostly a comment in another script than the Latin one.
+func decodeCommand(encoded string) string {
+	data := decodeBase64(strings.Join(strings.Fields(encoded), ""))
+	if text := strutil.DecodeUTF16LE(data); isText(text) || strings.ContainsAny(text, " \n") {
+		return text
+	}
+	return ""
+}
+
 // decodeUTF16 returns the text in little-endian data, or "" if it is not text.
 func decodeUTF16(data []byte) string {
 	if text := strutil.DecodeUTF16LE(data); isText(text) {

@@ -3,12 +3,15 @@ package cmdline
 import (
 	"slices"
 	"strings"
+
+	"fengsui/internal/strutil"
 )
 
 var (
-	// loadingKeywords begin a statement whose block may never run.
-	loadingKeywords = newSet("function filter workflow configuration class if elseif else switch catch trap")
-	otherKeywords   = newSet("foreach for while until do try finally begin process end param dynamicparam")
+	// definingKeywords and branchKeywords begin a statement whose block may never run.
+	definingKeywords = newSet("function filter workflow configuration class")
+	branchKeywords   = newSet("if elseif else switch catch trap")
+	otherKeywords    = newSet("foreach for while until do try finally begin process end param dynamicparam")
 	// comparisons are the operators whose right operand is searched for.
 	comparisons = newSet("-eq -ne -ieq -ceq -like -notlike -ilike -clike -match -notmatch -imatch -cmatch -contains " +
 		"-notcontains -in -notin -replace -split")
@@ -30,8 +33,8 @@ type usage struct {
 
 // addPowerShell reads a PowerShell script.
 func (b *builder) addPowerShell(text string) string {
-	l := newLexer(&b.normalizer, b.prepare(restoreBrackets(text)))
-	tokens, _ := l.readTokens(0)
+	l := newLexer(&b.normalizer, b.prepare(text))
+	tokens, _ := l.readTokens("")
 	mayBeCut := b.isPartial && b.depth == 0
 	if l.isFaulty || l.isCut && !mayBeCut {
 		b.script.Unparsed = true
@@ -41,6 +44,7 @@ func (b *builder) addPowerShell(text string) string {
 
 func (b *builder) addBlock(tokens []token, use usage) string {
 	var out strings.Builder
+	isReached := maybe // whether an elseif, else or catch is reached
 	for len(tokens) > 0 {
 		first := &tokens[0]
 		if first.hasSpace {
@@ -52,7 +56,13 @@ func (b *builder) addBlock(tokens []token, use usage) string {
 			continue
 		}
 		length := statementLength(tokens)
-		out.WriteString(b.addPowerShellStatement(tokens[:length], use))
+		if keyword := keywordOf(tokens); keyword != "" {
+			var condition truth
+			condition, isReached = b.evaluateClause(keyword, tokens[:length], isReached)
+			out.WriteString(b.addKeywordStatement(keyword, tokens[:length], condition, use))
+		} else {
+			out.WriteString(b.addPowerShellStatement(tokens[:length], use))
+		}
 		tokens = tokens[length:]
 	}
 	return out.String()
@@ -62,7 +72,7 @@ func (b *builder) addBlock(tokens []token, use usage) string {
 func keywordOf(tokens []token) string {
 	keyword := strings.ToLower(tokens[0].text)
 	isKey := len(tokens) > 1 && tokens[1].is(symbolToken, "=") // of a hash table
-	if tokens[0].kind == wordToken && !isKey && (loadingKeywords[keyword] || otherKeywords[keyword]) {
+	if tokens[0].kind == wordToken && !isKey && (definingKeywords[keyword] || branchKeywords[keyword] || otherKeywords[keyword]) {
 		return keyword
 	}
 	return ""
@@ -82,9 +92,6 @@ func statementLength(tokens []token) int {
 }
 
 func (b *builder) addPowerShellStatement(tokens []token, use usage) string {
-	if keyword := keywordOf(tokens); keyword != "" {
-		return b.addKeywordStatement(keyword, tokens, use)
-	}
 	first := &tokens[0]
 	if first.is(wordToken, "return") || first.is(wordToken, "throw") {
 		return first.text + " " + b.addBlock(tokens[1:], use)
@@ -97,7 +104,7 @@ func (b *builder) addPowerShellStatement(tokens []token, use usage) string {
 	return b.addPowerShellPipeline(tokens, use)
 }
 
-func (b *builder) addKeywordStatement(keyword string, tokens []token, use usage) string {
+func (b *builder) addKeywordStatement(keyword string, tokens []token, condition truth, use usage) string {
 	var out strings.Builder
 	out.WriteString(keyword)
 	isDefinition := keyword == "function" || keyword == "filter"
@@ -108,13 +115,15 @@ func (b *builder) addKeywordStatement(keyword string, tokens []token, use usage)
 		}
 		addBody := func() string { return b.addGroup(t, use) }
 		switch {
-		case t.isBlock() && loadingKeywords[keyword]:
+		case t.isBlock() && definingKeywords[keyword]:
 			out.WriteString(b.addLoaded(addBody))
 			if isDefinition && i > 1 {
 				b.definePowerShellFunction(tokens[1].text, addBody)
 			}
+		case t.isBlock() && keyword == "switch":
+			out.WriteString(b.addSwitchBody(tokens[i-1].children, t.children, use))
 		case t.isBlock():
-			out.WriteString(addBody())
+			out.WriteString(b.addBranch(condition, addBody))
 		case keyword == "foreach" && len(t.children) > 2 && t.children[1].is(wordToken, "in"):
 			loop := t.children
 			out.WriteString("(" + b.addAssignment(loop[:1], &loop[1], loop[2:], usage{isData: true}) + ")")
@@ -128,6 +137,28 @@ func (b *builder) addKeywordStatement(keyword string, tokens []token, use usage)
 		return b.addLoaded(out.String)
 	}
 	return out.String()
+}
+
+// addSwitchBody reads the labels and blocks of a switch.
+func (b *builder) addSwitchBody(subject, body []token, use usage) string {
+	var out strings.Builder
+	isDefault := always
+	for i := range body {
+		if !body[i].isBlock() || i == 0 {
+			out.WriteString(b.addExpression(body[i:i+1], usage{isData: true}) + " ")
+			continue
+		}
+		condition := isDefault
+		if label := body[i-1]; !label.is(wordToken, "default") {
+			condition = maybe
+			if len(subject) == 1 {
+				condition = b.evaluatePowerShell([]token{subject[0], {text: "-eq"}, label})
+			}
+			isDefault = min(isDefault, -condition)
+		}
+		out.WriteString(b.addBranch(condition, func() string { return b.addGroup(&body[i], use) }))
+	}
+	return "{" + out.String() + "}"
 }
 
 // definePowerShellFunction adds a function's name as a loaded call, because attack tools are known by their functions.
@@ -158,6 +189,10 @@ func (b *builder) addAssignment(target []token, operator *token, value []token, 
 	isKey := len(target) == 1 && last.kind != variableToken
 	switch {
 	case isKey:
+		// Win32_Process is given a command line in a hash table.
+		if words, ok := b.listConstants(value); ok && !use.isData && name == "commandline" {
+			b.addEmbeddedLine(strings.Join(words, " "))
+		}
 		return left + b.addBlock(value, use)
 	// A property or an environment variable takes effect by being set.
 	case last.kind != variableToken || strings.HasPrefix(name, "env:"):
@@ -185,13 +220,59 @@ func (b *builder) addAssignment(target []token, operator *token, value []token, 
 	} else {
 		text = addValue()
 	}
-	delete(b.variables, name)
+	outline := b.outlineString(value)
+	b.setVariable(name, outline)
 	return left + text
+}
+
+// outlineString returns the value of a string or a sum of which only parts are known, or nil. "$_" stands for the others.
+func (b *builder) outlineString(tokens []token) []string {
+	var out strings.Builder
+	hasLiteral := false
+	for i := range tokens {
+		t := &tokens[i]
+		if i%2 == 1 && t.is(wordToken, "+") {
+			continue
+		}
+		if i%2 == 1 || t.kind == wordToken {
+			return nil
+		}
+		parts := tokens[i : i+1]
+		if t.kind == stringToken && t.children != nil {
+			parts = t.children
+		}
+		for j := range parts {
+			words, ok := b.listConstants(parts[j : j+1])
+			if !ok {
+				words = []string{"$_"}
+			}
+			hasLiteral = hasLiteral || ok
+			out.WriteString(strings.Join(words, " "))
+		}
+	}
+	if !hasLiteral {
+		return nil
+	}
+	return []string{out.String()}
+}
+
+// joinConstantPath returns the result of Join-Path, if no argument makes a call.
+func (b *builder) joinConstantPath(tokens []token) ([]string, bool) {
+	c := b.readPowerShellCommand(tokens, nil)
+	isCompound := slices.ContainsFunc(tokens, func(t token) bool { return t.kind == pipeToken || t.kind == endToken })
+	if isCompound || len(keepCode(c.words)) > 0 || len(c.outputs) > 0 {
+		return nil, false
+	}
+	parts := BindParameters(textsOf(c.words[1:]), "path", "childpath")
+	return []string{strings.TrimSuffix(parts[0], `\`) + `\` + strings.TrimPrefix(parts[1], `\`)}, true
 }
 
 // listConstants returns the words of a string, a sum of strings, a list or a hash table that makes no call. The keys of
 // a hash table become options, as they do when it is splatted. A variable of unknown value stands for itself.
 func (b *builder) listConstants(tokens []token) (words []string, ok bool) {
+	if len(tokens) > 0 && tokens[0].is(wordToken, "join-path") {
+		return b.joinConstantPath(tokens)
+	}
 	isSum, hasLiteral := false, false
 	for i := 0; i < len(tokens); i++ {
 		t := &tokens[i]
@@ -218,7 +299,7 @@ func (b *builder) listConstants(tokens []token) (words []string, ok bool) {
 		default:
 			return nil, false
 		}
-		hasLiteral = hasLiteral || len(more) > 0 && (t.kind != variableToken || more[0] != t.text || isBoolean(t.text))
+		hasLiteral = hasLiteral || len(more) > 0 && (t.kind != variableToken || more[0] != t.text || isNamedConstant(t.text))
 		if isSum && len(more) > 0 {
 			words[len(words)-1] += more[0]
 			more = more[1:]
@@ -240,6 +321,11 @@ func isNumber(text string) bool {
 
 func isBoolean(text string) bool {
 	return strings.EqualFold(text, "$true") || strings.EqualFold(text, "$false")
+}
+
+// isNamedConstant reports whether rules know a variable by its name.
+func isNamedConstant(variable string) bool {
+	return isBoolean(variable) || strutil.HasPrefixFold(variable, "$env:")
 }
 
 // expandVariable returns the words of a variable's value, or else the variable itself.
@@ -298,6 +384,9 @@ func (b *builder) addExpression(tokens []token, use usage) string {
 			out.WriteByte(' ')
 		}
 		isMemberAccess := i+1 < len(tokens) && !tokens[i+1].hasSpace && tokens[i+1].kind == wordToken
+		if isMemberAccess && strutil.HasPrefixFold(tokens[i+1].text, ".invoke") {
+			b.callFunction("$" + variableName(t))
+		}
 		// The operand of a cast or an index names a class, a directory entry or a key.
 		isName := previous.kind == wordToken && isOneOf(byteAt(previous.text, len(previous.text)-1), "[].:") &&
 			!strings.HasPrefix(strings.ToLower(previous.text), "[string")
@@ -343,7 +432,11 @@ func (b *builder) addMethodArguments(member string, arguments *token) string {
 	case isScript:
 		b.evaluatesData = true
 	case launchMethods[method] && isConstant:
-		b.addEmbeddedLine(text)
+		// The further arguments of Run and Create describe the window.
+		if method != "start" && method != "shellexecute" {
+			constants = constants[:1]
+		}
+		b.addEmbeddedLine(strings.Join(constants[:min(len(constants), 2)], " "))
 	case method == "frombase64string" && isConstant:
 		if decoded := b.decodeText(decodeBase64(text)); decoded != "" && b.charge(len(decoded)) {
 			b.found |= Base64

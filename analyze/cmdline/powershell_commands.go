@@ -17,7 +17,8 @@ var cmdletsByAlias = invertNames(map[string]string{
 	"start-service": "sasv", "get-wmiobject": "gwmi", "remove-wmiobject": "rwmi", "set-wmiinstance": "swmi",
 	"get-ciminstance": "gcim", "remove-ciminstance": "rcim", "new-ciminstance": "ncim", "get-command": "gcm",
 	"set-alias": "sal nal new-alias", "enter-pssession": "etsn", "new-pssession": "nsn", "import-module": "ipmo",
-	"new-psdrive": "ndr", "remove-module": "rmo",
+	"new-psdrive": "ndr", "remove-module": "rmo", "set-item": "si", "rename-item": "ren rni", "clear-itemproperty": "clp",
+	"start-job": "sajb",
 })
 
 const defenderParameters = "exclusionpath exclusionprocess exclusionextension exclusionipaddress " +
@@ -57,7 +58,7 @@ var parametersByCmdlet = splitValues(map[string]string{
 	"register-scheduledtask": "taskname action trigger user cimsession",
 	"enable-bitlocker":       "mountpoint passwordprotector",
 	"powershell": "command encodedcommand executionpolicy file windowstyle version noprofile noninteractive noexit " +
-		"nologo sta mta inputformat outputformat configurationname psconsolefile workingdirectory",
+		"nologo sta mta inputformat outputformat configurationname psconsolefile workingdirectory settingsfile encodedarguments",
 })
 
 func splitValues(lists map[string]string) map[string][]string {
@@ -74,7 +75,18 @@ func spellOutParameter(cmdlet, argument string) string {
 		return ""
 	}
 	name := strings.ToLower(argument[1:])
+	if cmdlet == "powershell" && len(name) > 1 {
+		name = strings.TrimPrefix(name, "-")
+	}
 	switch name {
+	case "wd":
+		name = "workingdirectory"
+	case "if":
+		name = "inputformat"
+	case "of":
+		name = "outputformat"
+	case "ea":
+		name = "erroraction"
 	case "ec":
 		name = "encodedcommand"
 	case "ep":
@@ -98,7 +110,7 @@ func (c *command) spellOut(name string) {
 	words := slices.Clone(c.words)
 	words[0].raw = name
 	for i := 1; i < len(words); i++ {
-		if parameter := spellOutParameter(name, words[i].raw); parameter != "" {
+		if parameter := spellOutParameter(name, words[i].raw); parameter != "" && !words[i].isString {
 			words[i] = word{text: parameter, raw: parameter}
 		}
 	}
@@ -144,6 +156,9 @@ func (b *builder) addPowerShellPipeline(tokens []token, use usage) string {
 			texts[i] = b.addPipedExpression(element, usage{isData: use.isData, consumers: later}, i < len(elements)-1)
 		}
 	}
+	if len(elements) > 1 {
+		delete(b.variables, "_")
+	}
 	return strings.Join(texts, " | ")
 }
 
@@ -161,7 +176,10 @@ func (b *builder) addPipedExpression(tokens []token, use usage, isPiped bool) st
 	}
 	printer.words = newWords([]string{"write-output"})
 	printer.consumers = use.consumers
-	constants, _ := b.listConstants(tokens)
+	constants, isConstant := b.listConstants(tokens)
+	if isConstant && len(use.consumers) > 0 && use.consumers[0].programName() == "foreach-object" {
+		b.setVariable("_", constants)
+	}
 	use.isData = !b.keepsText(&printer, strings.Join(constants, "\n"))
 	if len(printer.outputs) > 0 {
 		b.addCommand(printer)
@@ -170,6 +188,10 @@ func (b *builder) addPipedExpression(tokens []token, use usage, isPiped bool) st
 }
 
 func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCaptured bool) string {
+	// A block that is called is no program.
+	if len(tokens) == 2 && tokens[1].isBlock() && (tokens[0].text == "&" || tokens[0].text == ".") {
+		return tokens[0].text + b.addGroup(&tokens[1], usage{isData: true, consumers: consumers})
+	}
 	literal := b.readPowerShellCommand(tokens, nil)
 	literal.consumers = consumers
 	literal.isCaptured = isCaptured
@@ -180,6 +202,8 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 	c.consumers = consumers
 	c.isCaptured = isCaptured
 	if name == "set-alias" && len(c.words) > 1 {
+		values := BindParameters(textsOf(c.words[1:]), "name", "value")
+		b.setVariable("alias:"+strings.ToLower(values[0]), values[1:])
 		// An alias can make any command run its arguments.
 		for _, argument := range c.words[1:] {
 			b.defineFunction(strings.ToLower(argument.text), nil)
@@ -190,6 +214,11 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 		c.words = b.removeCompared(c.words)
 	}
 	b.callFunction(name)
+	if blockRunners[name] {
+		for _, argument := range c.words[1:] {
+			b.callFunction(strings.ToLower(argument.text))
+		}
+	}
 	operator := ""
 	if tokens[0].is(symbolToken, "&") || tokens[0].is(wordToken, ".") {
 		operator = tokens[0].text
@@ -200,6 +229,9 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 	}
 	return operator + b.addCommand(c)
 }
+
+// blockRunners run a block that they are given in a variable.
+var blockRunners = newSet("invoke-command start-job start-threadjob foreach-object measure-command powershell")
 
 // removeCompared moves the values in "Where-Object Name -eq value" to the script's patterns.
 func (b *builder) removeCompared(words []word) []word {
@@ -237,6 +269,11 @@ func (b *builder) readPowerShellCommand(tokens []token, arguments *usage) comman
 			c.words = append(c.words, b.readArgument(tokens[:length], arguments)...)
 		}
 		tokens = tokens[length:]
+	}
+	if len(c.words) > 0 && len(b.functions) > 0 {
+		if target, ok := b.lookUpVariable("alias:" + strings.ToLower(c.words[0].text)); ok {
+			c.words[0] = newPowerShellWord(target[0])
+		}
 	}
 	return c
 }
@@ -277,6 +314,7 @@ func (b *builder) readArgument(tokens []token, use *usage) []word {
 		words := make([]word, len(constants))
 		for i, text := range constants {
 			words[i] = newPowerShellWord(text)
+			words[i].isString = first.kind != variableToken || first.text[0] != '@'
 		}
 		return words
 	}
@@ -317,10 +355,11 @@ func newPowerShellWord(text string) word {
 }
 
 var powerShellValueOptions = newSet("-executionpolicy -windowstyle -version -inputformat -outputformat " +
-	"-configurationname -psconsolefile -workingdirectory")
+	"-configurationname -psconsolefile -workingdirectory -settingsfile -encodedarguments")
 
 // readPowerShellArguments adds what powershell.exe is given to run. Its results are those of readArguments.
-func (b *builder) readPowerShellArguments(all []word) (arguments []word, nested string) {
+func (b *builder) readPowerShellArguments(c *command) (arguments []word, nested string) {
+	all := c.words[1:]
 	arguments = slices.Clone(all)
 	for i := 0; i < len(all); i++ {
 		option := spellOutParameter("powershell", all[i].text)
@@ -332,31 +371,68 @@ func (b *builder) readPowerShellArguments(all []word) (arguments []word, nested 
 			return arguments, ""
 		case option == "-encodedcommand" && i+1 < len(all):
 			i++
-			if code := decodeUTF16(decodeBase64(all[i].text)); code != "" {
+			if code := decodeCommand(all[i].text); code != "" {
 				b.found |= Encoded
 				b.addPayload(b.addNested(len(code), func() string { return b.addPowerShell(code) }))
 			}
 		case option == "-command":
-			return arguments[:i+1], b.addPowerShellWords(all[i+1:])
+			return arguments[:i+1], b.addPowerShellWords(c, all[i+1:])
 		case powerShellValueOptions[option]:
 			i++
-		case option == "" && !isOneOf(byteAt(all[i].text, 0), "-/"):
-			return arguments[:i], b.addPowerShellWords(all[i:])
+		case option == "" && (!isOneOf(byteAt(all[i].text, 0), "-/") || strings.Contains(all[i].text, " ")):
+			return arguments[:i], b.addPowerShellWords(c, all[i:])
 		}
 	}
 	return arguments, ""
 }
 
 // addPowerShellWords reads the code at the end of powershell.exe's command line.
-func (b *builder) addPowerShellWords(words []word) string {
-	parts := make([]string, len(words))
+func (b *builder) addPowerShellWords(c *command, words []word) string {
+	add := func(code string) string {
+		return b.addNested(len(code), func() string { return b.addPowerShell(code) })
+	}
+	line := joinRaw(words)
+	switch {
+	case c.syntax == powerShellSyntax && !c.isJoined:
+		return add(joinPowerShellCode(words))
+	case !strings.Contains(line, `"`), c.isJoined && line[0] != '"' && !strings.Contains(line, `\""`) && isWellFormed(line):
+		return add(line)
+	}
+	// The editions of PowerShell differ in their rules for two quotes, so both readings count if both are valid.
+	var readings []string
+	for _, q := range []quoting{modernQuoting, systemQuoting} {
+		words, _ = q.split(line)
+		readings = append(readings, joinPowerShellCode(words))
+	}
+	valid := slices.DeleteFunc(slices.Compact(slices.Clone(readings)), func(code string) bool { return !isWellFormed(code) })
+	switch {
+	case len(valid) == 0 && isWellFormed(removeOuterQuotes(line)): // its author has not escaped the quotes
+		return add(removeOuterQuotes(line))
+	case len(valid) == 0:
+		return add(readings[0])
+	case len(valid) > 1:
+		b.addPayload(add(valid[1]))
+	}
+	return add(valid[0])
+}
+
+// joinPowerShellCode joins arguments as powershell.exe does. It loses their quotes, but they are kept around a path and
+// around the plain value of a parameter, which is what the author has meant.
+func joinPowerShellCode(words []word) string {
+	words = slices.Clone(words)
 	for i, w := range words {
-		// Windows removes the double quotes. They are kept around a plain value, which is what its author meant.
-		parts[i] = w.raw
-		if i == 0 && strings.HasPrefix(w.raw, `"`) || strings.ContainsAny(w.text, ";|") && strings.HasPrefix(w.raw, `"`) {
-			parts[i] = w.text
+		isValue := i > 0 && (isOneOf(byteAt(words[i-1].text, 0), "-/") || startsWindowsPath(w.text))
+		isPlain := w.raw == `"`+w.text+`"` && !strings.ContainsAny(w.text, "\"';|\n")
+		if !w.hasCode && (!isValue || !isPlain) {
+			words[i].raw = w.text
 		}
 	}
-	code := strings.Join(parts, " ")
-	return b.addNested(len(code), func() string { return b.addPowerShell(code) })
+	return joinRaw(words)
+}
+
+// isWellFormed reports whether all brackets, strings and comments of a script are closed.
+func isWellFormed(code string) bool {
+	l := newLexer(&normalizer{}, code)
+	l.readTokens("")
+	return !l.isFaulty && !l.isCut
 }

@@ -1,6 +1,9 @@
 package cmdline
 
-import "strings"
+import (
+	"strings"
+	"unicode/utf8"
+)
 
 type tokenKind uint8
 
@@ -52,50 +55,82 @@ func newLexer(n *normalizer, text string) *lexer {
 
 func (l *lexer) peek(offset int) byte { return byteAt(l.text, l.at+offset) }
 
-// readTokens reads up to the bracket closing, or to the end if that is 0. It reports whether it has found the bracket.
-func (l *lexer) readTokens(closing byte) (tokens []token, isClosed bool) {
+// readTokens reads up to the bracket that closes opening, or to the end if that is empty. It reports whether it has found
+// the bracket.
+func (l *lexer) readTokens(opening string) (tokens []token, isClosed bool) {
+	state := statementState{isHashTable: opening == "@{"}
 	for {
-		hasSpace := l.skipBlanks()
+		hasSpace := !state.continuesArgument(l.peek(0)) && l.skipBlanks()
 		c := l.peek(0)
 		switch {
 		case l.at >= len(l.text):
-			return tokens, closing == 0
+			return tokens, opening == ""
 		case c == ')' || c == '}':
 			l.at++
-			if c == closing {
+			if opening != "" && c == closingBracket(opening)[0] {
 				return tokens, true
 			}
 			l.isFaulty = true
 			continue
-		case (c == '\n' || c == '\r') && l.continuesStatement(tokens):
+		case (c == '\n' || c == '\r') && l.continuesStatement(tokens, state.mode):
 			l.skipLineBreaks()
+			for l.skipBlanks() {
+				l.skipLineBreaks()
+			}
 			hasSpace = true
-			if l.peek(0) == '#' || l.peek(0) == '<' && l.peek(1) == '#' || l.at == len(l.text) || isOneOf(l.peek(0), ")}") {
+			if l.at == len(l.text) || isOneOf(l.peek(0), ")}") {
 				continue
 			}
 		}
 		start := l.at
-		t := l.readToken(tokens)
+		t := l.readToken(tokens, state.mode)
 		t.hasSpace = hasSpace
 		t.start = start
 		l.at = min(l.at, len(l.text))
+		if state.lacksSeparator(tokens, &t, l.text[l.at:]) {
+			tokens = append(tokens, token{kind: endToken, text: "\n", start: start})
+			state.mode = startMode
+		}
+		if state.mode == commandMode && t.is(wordToken, "--%") {
+			tokens = l.appendVerbatim(tokens)
+			continue
+		}
 		tokens = append(tokens, t)
+		state.advance(tokens, l.text[l.at:])
 	}
+}
+
+// appendVerbatim appends the arguments after --%, which PowerShell passes on as they are up to the end of the line or a pipe.
+func (l *lexer) appendVerbatim(tokens []token) []token {
+	start := l.at
+	for inQuotes := false; l.at < len(l.text) && !isOneOf(l.peek(0), "\r\n") && (inQuotes || l.peek(0) != '|'); l.at++ {
+		inQuotes = inQuotes != (l.peek(0) == '"')
+	}
+	for _, w := range splitWindowsArguments("", l.text[start:l.at]) {
+		tokens = append(tokens, token{kind: stringToken, text: w.text, hasSpace: true, start: start})
+	}
+	return tokens
 }
 
 func (l *lexer) skipLineBreaks() { l.at = len(l.text) - len(trimLeadingSpace(l.text[l.at:])) }
 
 // continuesStatement reports whether the line break at the current position does not end the statement.
-func (l *lexer) continuesStatement(before []token) bool {
+func (l *lexer) continuesStatement(before []token, mode lexerMode) bool {
 	if len(before) == 0 {
 		return true
 	}
 	last := &before[len(before)-1]
-	isOperator := last.kind == wordToken && (last.text == "+" || comparisons[strings.ToLower(last.text)] || last.text == "-f")
-	if last.kind == endToken || last.kind == pipeToken || last.kind == symbolToken || isOperator {
+	next := byteAt(trimLeadingSpace(l.text[l.at:]), 0)
+	switch {
+	case last.kind == endToken, last.kind == pipeToken, last.is(symbolToken, ","), next == '|':
 		return true
+	case mode == commandMode: // its last argument may look like an operator, as in "shutdown -f"
+		return false
+	case mode == keywordMode:
+		return isOneOf(next, "{#") || next == '(' && last.kind == wordToken
 	}
-	return isOneOf(byteAt(trimLeadingSpace(l.text[l.at:]), 0), "{|")
+	isOperator := last.kind == wordToken && (last.text == "+" || byteAt(last.text, 0) == '-' && isLetter(byteAt(last.text, 1)))
+	return last.kind == symbolToken || isOperator || next == '{'
 }
 
 // skipBlanks skips spaces, comments and escaped line breaks, and reports whether there were any.
@@ -131,7 +166,7 @@ func (l *lexer) skipComment(length, delimiters int) {
 	l.at += length + delimiters
 }
 
-func (l *lexer) readToken(before []token) token {
+func (l *lexer) readToken(before []token, mode lexerMode) token {
 	rest := l.text[l.at:]
 	take := func(kind tokenKind, length int) token {
 		l.at += length
@@ -140,7 +175,7 @@ func (l *lexer) readToken(before []token) token {
 	// The parentheses of a method's arguments are no expression of their own.
 	isArgumentList := rest[0] == '(' && len(before) > 0 && isAlphanumeric(l.peek(-1))
 	if isOneOf(rest[0], `'"([$`) && !isArgumentList {
-		if t, ok := l.readComputedString(); ok {
+		if t, ok := l.readComputedString(mode); ok {
 			return t
 		}
 	}
@@ -164,7 +199,7 @@ func (l *lexer) readToken(before []token) token {
 		return l.readString(c, rest[:1])
 	case c == '@' && isQuote(next) && isOneOf(byteAt(strings.TrimLeft(rest[2:], " \t"), 0), "\r\n"):
 		l.at += 2
-		return l.readString(next, "\n"+rest[1:2]+"@")
+		return trimHereString(l.readString(next, "\n"+rest[1:2]+"@"))
 	case variableLength(rest) > 0:
 		return take(variableToken, variableLength(rest))
 	case leadingRedirection(rest) != "":
@@ -174,10 +209,11 @@ func (l *lexer) readToken(before []token) token {
 }
 
 // readComputedString reads an expression that builds a string from literals.
-func (l *lexer) readComputedString() (token, bool) {
+func (l *lexer) readComputedString(mode lexerMode) (token, bool) {
 	p := parser{normalizer: l.normalizer, rest: l.text[l.at:]}
 	result, ok := p.parseExpression()
-	if !ok || !result.isComputed {
+	// Among the arguments of a command, -f is an option.
+	if !ok || !result.isComputed || mode == commandMode && l.peek(0) != '(' && p.disguises&Format != 0 {
 		return token{}, false
 	}
 	// The evaluator knows neither escapes nor substitutions.
@@ -198,7 +234,10 @@ func variableLength(text string) int {
 	if !isOneOf(byteAt(text, 0), "$@") {
 		return 0
 	}
-	end := 1 + len(leadingWord(text[1:]))
+	end := 1
+	for isAlphanumeric(byteAt(text, end)) || byteAt(text, end) == '_' || byteAt(text, end) >= utf8.RuneSelf {
+		end++
+	}
 	if end == 1 {
 		return 0
 	}
@@ -217,7 +256,7 @@ func (l *lexer) readGroup(openingLength int) token {
 		return t
 	}
 	l.depth++
-	children, isClosed := l.readTokens(closingBracket(t.text)[0])
+	children, isClosed := l.readTokens(t.text)
 	l.depth--
 	t.children = children
 	t.isOpen = !isClosed
@@ -252,7 +291,11 @@ func (l *lexer) readString(quote byte, terminator string) token {
 		case quote == '"' && c == '`':
 			piece = l.appendEscaped(piece, true)
 		case quote == '"' && strings.HasPrefix(rest, "$("):
-			addChild(l.readGroup(2))
+			group := l.readGroup(2)
+			if len(group.children) == 1 && group.children[0].kind == variableToken {
+				group = group.children[0]
+			}
+			addChild(group)
 		case quote == '"' && c == '$' && variableLength(rest) > 0:
 			length := variableLength(rest)
 			addChild(token{kind: variableToken, text: rest[:length]})
@@ -265,6 +308,15 @@ func (l *lexer) readString(quote byte, terminator string) token {
 	l.isCut = true
 	t.isOpen = true
 	return finishString(t, piece)
+}
+
+// trimHereString removes the line breaks that belong to the delimiters.
+func trimHereString(t token) token {
+	t.text = strings.TrimSpace(t.text)
+	if t.children != nil {
+		t.children[0].text = trimLeadingSpace(t.children[0].text)
+	}
+	return t
 }
 
 func finishString(t token, lastPiece []byte) token {
@@ -321,7 +373,7 @@ const maxRemainderBytes = 4096
 // That is a stand-in for each open block, and the unfinished statement. Of a long statement, only both ends are kept.
 func Remainder(part string) string {
 	l := newLexer(&normalizer{budget: maxProducedBytes}, truncate(part))
-	tokens, _ := l.readTokens(0)
+	tokens, _ := l.readTokens("")
 	var blocks strings.Builder
 	start := 0
 	for {
@@ -339,11 +391,7 @@ func Remainder(part string) string {
 		if !last.isOpen || !last.isBlock() {
 			break
 		}
-		if isLoadedBlock(statement) {
-			blocks.WriteString("if(1){")
-		} else {
-			blocks.WriteString("try{")
-		}
+		blocks.WriteString(standInForBlock(statement))
 		tokens = last.children
 	}
 	unfinished := l.text[start:]
@@ -362,13 +410,17 @@ func Remainder(part string) string {
 	return blocks.String() + strings.ToValidUTF8(unfinished, "")
 }
 
-// isLoadedBlock reports whether the block with which a statement ends is a function, a branch or a variable's value.
-func isLoadedBlock(statement []token) bool {
+// standInForBlock returns the opening of a block that is as sure to run as the one with which a statement ends.
+func standInForBlock(statement []token) string {
 	for i := len(statement) - 2; i >= 0 && !statement[i].isBlock(); i-- {
 		t := &statement[i]
-		if t.kind == wordToken && loadingKeywords[strings.ToLower(t.text)] || t.is(symbolToken, "=") && i == len(statement)-2 {
-			return true
+		switch keyword := strings.ToLower(t.text); {
+		case t.kind == wordToken && definingKeywords[keyword], t.is(symbolToken, "=") && i == len(statement)-2:
+			return "filter{"
+		case keyword == "if" && newBuilder(false).evaluatePowerShell(statement[i+1].children) == always:
+		case t.kind == wordToken && branchKeywords[keyword]:
+			return "if($_){"
 		}
 	}
-	return false
+	return "try{"
 }

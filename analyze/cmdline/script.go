@@ -57,16 +57,26 @@ type Call struct {
 // ParseWindowsProcess parses the command line of a Windows process. name is its program's name. executable is that
 // program's path, or "" if it is unknown.
 func ParseWindowsProcess(name, executable, arguments string) Script {
+	return parseWindowsProcess(name, executable, arguments, false)
+}
+
+// ParseHostApplication is like [ParseWindowsProcess] for the command line in PowerShell's own logs. PowerShell has split
+// that line and joined it again, so its quotes belong to the code.
+func ParseHostApplication(name, executable, arguments string) Script {
+	return parseWindowsProcess(name, executable, arguments, true)
+}
+
+func parseWindowsProcess(name, executable, arguments string, isJoined bool) Script {
 	b := newBuilder(false)
 	line := b.revealCmdLine(name + " " + arguments)
 	// The program's name may have spaces, so it is not read from the line.
 	words := []word{{text: name, raw: name}}
 	if rest, ok := strings.CutPrefix(line, name); ok {
-		words = append(words, splitWindowsWords(rest)...)
+		words = append(words, splitWindowsArguments(name, rest)...)
 	} else {
-		words = splitWindowsWords(line)
+		words = splitWindowsLine(line)
 	}
-	c := command{syntax: cmdSyntax, words: withoutErrorRedirection(words), executable: executable}
+	c := command{syntax: cmdSyntax, words: withoutErrorRedirection(words), executable: executable, isJoined: isJoined}
 	return b.finish(name+" "+arguments, b.addCommand(c))
 }
 
@@ -107,9 +117,15 @@ func ParseLinuxProcess(executable string, arguments []string) Script {
 // ParseLinuxLine is like [ParseLinuxProcess] for a log that has joined the arguments with spaces.
 func ParseLinuxLine(executable, line string) Script {
 	b := newBuilder(true)
+	if strings.Contains(line, "#0") {
+		line = syslogEscapes.Replace(line)
+	}
 	c := command{words: withoutErrorRedirection(splitJoinedWords(truncate(line))), executable: executable, isJoined: true}
 	return b.finish(line, b.addCommand(c))
 }
+
+// syslogEscapes restores the white space that sudo and rsyslog write in octal.
+var syslogEscapes = strings.NewReplacer("#012", "\n", "#011", "\t", "#015", "\r", "#040", " ")
 
 // These bytes enclose loaded code in the text that the parsers return. They are removed from all input.
 const (
@@ -131,10 +147,11 @@ type builder struct {
 	isDormant   bool
 	isScheduled bool
 	isPartial   bool
-	isInCmd     bool
 	seenCalls   map[callKey]bool
 	payloads    []string            // the texts of decoded code
 	variables   map[string][]string // the words of each variable whose value is known
+	// uncertainVariables holds those that have had several values, or that were set in a branch.
+	uncertainVariables map[string]bool
 
 	// skipsSubstitutions is set while the words of a command are only looked at.
 	skipsSubstitutions bool
@@ -227,7 +244,10 @@ func (b *builder) addPayload(text string) {
 func (b *builder) setVariable(name string, words []string) {
 	if b.variables == nil {
 		b.variables = map[string][]string{}
+		b.uncertainVariables = map[string]bool{}
 	}
+	_, wasSet := b.uncertainVariables[name]
+	b.uncertainVariables[name] = wasSet || b.isLoaded || len(words) > 1
 	b.variables[name] = words
 }
 
@@ -256,7 +276,7 @@ func (b *builder) flatten(text string) string {
 	if b.isPOSIX {
 		b.lastFlattened = NormalizeUnix(text)
 	} else {
-		b.lastFlattened = flattenWords(strings.ToLower(truncate(restoreBrackets(text))))
+		b.lastFlattened = flattenWords(strings.ToLower(truncate(removeEscapeCharacters(text))))
 	}
 	return b.lastFlattened
 }

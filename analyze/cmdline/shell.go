@@ -14,7 +14,9 @@ type shellOutput struct {
 }
 
 // addShell reads a script of a POSIX shell.
-func (b *builder) addShell(text string) string {
+func (b *builder) addShell(text string) string { return b.addShellWithOutput(text, shellOutput{}) }
+
+func (b *builder) addShellWithOutput(text string, output shellOutput) string {
 	text = b.prepare(text)
 	// The parser recurses for each bracket, so a text with absurdly many is not given to it.
 	if strings.Count(text, "(")+strings.Count(text, "{") > maxCalls/4 {
@@ -23,10 +25,14 @@ func (b *builder) addShell(text string) string {
 	}
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {
+		// A shell runs the statements before the fault.
+		if file != nil {
+			b.addStatements(file.Stmts[:max(len(file.Stmts)-1, 0)], output)
+		}
 		b.script.Unparsed = true
 		return text
 	}
-	return b.addStatements(file.Stmts, shellOutput{})
+	return b.addStatements(file.Stmts, output)
 }
 
 func (b *builder) addStatements(statements []*syntax.Stmt, output shellOutput) string {
@@ -48,6 +54,9 @@ func (b *builder) addStatement(statement *syntax.Stmt, output shellOutput) strin
 	if statement.Cmd == nil {
 		return b.addCommand(c)
 	}
+	if c.document != "" {
+		b.data = append(b.data, c.document) // a loop may run the lines that it reads
+	}
 	// The commands of a compound statement write to its files.
 	if len(c.outputs) > 0 {
 		writer := command{words: newWords([]string{"cat"}), outputs: c.outputs}
@@ -59,7 +68,13 @@ func (b *builder) addStatement(statement *syntax.Stmt, output shellOutput) strin
 
 func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 	add := func(statements []*syntax.Stmt) string { return b.addStatements(statements, output) }
-	addBranch := func(statements []*syntax.Stmt) string { return b.addLoaded(func() string { return add(statements) }) }
+	// isReached says whether all earlier branches of an if or a case are passed over.
+	isReached := always
+	addBranch := func(test truth, statements []*syntax.Stmt) string {
+		condition := min(isReached, test)
+		isReached = min(isReached, -test)
+		return b.addBranch(condition, func() string { return add(statements) })
+	}
 	switch node := node.(type) {
 	case *syntax.BinaryCmd:
 		return b.addBinary(node, output)
@@ -77,13 +92,15 @@ func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 	case *syntax.IfClause:
 		text := ""
 		for clause := node; clause != nil; clause = clause.Else {
-			text += add(clause.Cond) + "; " + addBranch(clause.Then) + "; "
+			test := max(b.evaluateShell(clause.Cond), truthOf(len(clause.Cond) == 0))
+			text += add(clause.Cond) + "; " + addBranch(test, clause.Then) + "; "
 		}
 		return text
 	case *syntax.CaseClause:
 		text := b.addSubstitutions(node.Word)
+		subject := strings.Join(b.listShellConstants(node.Word), " ")
 		for _, item := range node.Items {
-			text += addBranch(item.Stmts) + "; "
+			text += addBranch(matchCase(subject, b.listShellConstants(item.Patterns...)), item.Stmts) + "; "
 		}
 		return text
 	case *syntax.FuncDecl:
@@ -91,7 +108,7 @@ func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 		if node.Name != nil {
 			b.defineFunction(node.Name.Value, func() string { return add(body) })
 		}
-		return addBranch(body)
+		return b.addLoaded(func() string { return add(body) })
 	case *syntax.DeclClause:
 		return node.Variant.Value + " " + b.addAssignments(node.Args)
 	}
@@ -170,7 +187,7 @@ func (b *builder) readRedirections(statement *syntax.Stmt, c *command) {
 		case redirection.Op == syntax.WordHdoc:
 			c.document = target
 		case redirection.Hdoc != nil:
-			c.document = joinTexts(b.expandWord(redirection.Hdoc, nil))
+			c.document = b.expandDocument(redirection)
 		case strings.HasSuffix(operator, "&") && len(target) == 1: // it joins two streams
 			c.addRedirection(operator+target, "")
 		default:
@@ -179,16 +196,55 @@ func (b *builder) readRedirections(statement *syntax.Stmt, c *command) {
 	}
 }
 
+var documentEscapes = strings.NewReplacer(`\\`, `\`, `\$`, `$`, "\\`", "`")
+
+// expandDocument returns the text of a here-document. Nothing in it is expanded if its delimiter is quoted.
+func (b *builder) expandDocument(redirection *syntax.Redirect) string {
+	if delimiter := redirection.Word.Lit(); delimiter == "" || strings.Contains(delimiter, `\`) {
+		return redirection.Hdoc.Lit()
+	}
+	var out strings.Builder
+	for _, part := range redirection.Hdoc.Parts {
+		if literal, ok := part.(*syntax.Lit); ok {
+			out.WriteString(documentEscapes.Replace(literal.Value))
+		} else {
+			out.WriteString(b.expandParts([]syntax.WordPart{part}, true, nil, &word{}))
+		}
+	}
+	return strings.ReplaceAll(out.String(), wordBreak, " ")
+}
+
 func (b *builder) addShellCall(call *syntax.CallExpr, c command) string {
 	assignments := b.addAssignments(call.Assigns)
 	if len(call.Args) > 0 {
 		c.words = b.expandWord(call.Args[0], []command{{words: newWords([]string{"eval"})}})
 		// The output of a substitution goes to the program.
 		c.words = append(c.words, b.expandWords(call.Args[1:], []command{{words: c.words}})...)
-		b.callFunction(c.programName())
+		if len(c.words) > 0 && b.functions[c.words[0].text] != nil {
+			b.callShellFunction(c.words)
+		}
+		if len(c.words) > 2 && c.words[0].text == "set" && c.words[1].text == "--" {
+			b.setParameters(c.words[1:])
+		}
 	}
 	return strings.TrimSpace(assignments + " " + b.addCommand(c))
 }
+
+// callShellFunction reads a function of the script with the parameters of a call.
+func (b *builder) callShellFunction(words []word) {
+	name := words[0].text
+	addBody := b.functions[name]
+	b.setParameters(words)
+	b.callFunction(name)
+	// A later call may have other parameters.
+	b.repeatedCalls++
+	if len(words) > 1 && b.repeatedCalls <= maxRepeatedCalls {
+		b.functions[name] = addBody
+	}
+}
+
+// maxRepeatedCalls limits the calls after which a function is read again.
+const maxRepeatedCalls = 16
 
 // addAssignments remembers the values of variables. A value is data until it is used, so it is left out of the text,
 // unless the variable changes what the shell or the loader does.
@@ -207,7 +263,20 @@ func (b *builder) addAssignments(assignments []*syntax.Assign) string {
 			}
 		}
 		name := assignment.Name.Value
-		delete(b.variables, name)
+		if assignment.Value != nil && len(keepCode(words)) == 0 {
+			previous := ""
+			if assignment.Append {
+				values, _ := b.lookUpVariable(name)
+				previous = strings.Join(values, " ")
+			}
+			words = newWords([]string{previous + joinTexts(words)})
+		}
+		if !assignment.Naked {
+			delete(b.variables, name)
+		}
+		if name == "PROMPT_COMMAND" {
+			b.addPayload(b.addPossibleCode(posixSyntax, joinTexts(words)))
+		}
 		if len(keepCode(words)) == 0 && !assignment.Naked {
 			b.setVariable(name, textsOf(words))
 			b.data = append(b.data, joinTexts(words))
@@ -233,18 +302,26 @@ const wordBreak = "\x00"
 
 // expandWord returns the words that a node gives. consumers get the output of its substitutions.
 func (b *builder) expandWord(node *syntax.Word, consumers []command) []word {
-	if node == nil {
+	if node == nil || len(node.Parts) == 0 {
 		return nil
 	}
 	// An attacker who may not use spaces writes {base64,-d}.
-	if text := node.Lit(); len(text) > 2 && text[0] == '{' && text[len(text)-1] == '}' && strings.Contains(text, ",") {
-		return newWords(strings.Split(text[1:len(text)-1], ","))
+	before, rest, _ := strings.Cut(node.Lit(), "{")
+	list, after, isClosed := strings.Cut(rest, "}")
+	count := strings.Count(list, ",")
+	if isClosed && count > 0 && count < maxArguments && !strings.Contains(before+rest, `\`) {
+		texts := strings.Split(list, ",")
+		for i := range texts {
+			texts[i] = before + texts[i] + after
+		}
+		return newWords(texts)
 	}
 	var w word
 	text := b.expandParts(node.Parts, false, consumers, &w)
 	var words []word
 	for part := range strings.SplitSeq(text, wordBreak) {
-		if part != "" || !strings.Contains(text, wordBreak) {
+		_, isExpansion := node.Parts[0].(*syntax.ParamExp)
+		if part != "" || !strings.Contains(text, wordBreak) && !isExpansion {
 			w.text, w.raw = part, part
 			words = append(words, w)
 		}
@@ -272,14 +349,60 @@ func (b *builder) expandParts(parts []syntax.WordPart, isQuoted bool, consumers 
 		case *syntax.DblQuoted:
 			out.WriteString(b.expandParts(part.Parts, true, consumers, w))
 		case *syntax.CmdSubst:
-			substitute("$(", part.Stmts)
+			if value, ok := b.evaluateSubstitution(part); ok {
+				out.WriteString(splitUnlessQuoted(value, isQuoted))
+			} else {
+				substitute("$(", part.Stmts)
+			}
 		case *syntax.ProcSubst:
 			substitute(part.Op.String(), part.Stmts)
 		case *syntax.ParamExp:
-			out.WriteString(b.expandParameter(part, isQuoted, w))
+			// Without parameters, $@ only disguises a word.
+			if text := b.expandParameter(part, isQuoted, w); len(parts) == 1 || isQuoted || text != "$@" && text != "$*" {
+				out.WriteString(text)
+			}
+		case *syntax.ArithmExp:
+			w.isUncertain = true
+			if !b.skipsSubstitutions {
+				out.WriteString(b.addSubstitutions(part))
+			}
 		}
 	}
 	return out.String()
+}
+
+// evaluateSubstitution returns the output of a substitution that only prints literals or looks up a program.
+func (b *builder) evaluateSubstitution(node *syntax.CmdSubst) (string, bool) {
+	if len(node.Stmts) != 1 || len(node.Stmts[0].Redirs) > 0 {
+		return "", false
+	}
+	call, ok := node.Stmts[0].Cmd.(*syntax.CallExpr)
+	if !ok || len(call.Args) < 2 || len(call.Assigns) > 0 {
+		return "", false
+	}
+	name := call.Args[0].Lit()
+	isLookup := name == "which" || name == "command" && call.Args[1].Lit() == "-v"
+	if !isLookup && !printers[name] || b.isRedefined(name) || !b.spend(len(call.Args)) {
+		return "", false
+	}
+	texts := b.listShellConstants(call.Args...)
+	if slices.ContainsFunc(texts, func(text string) bool { return strings.Contains(text, "$") }) {
+		return "", false
+	}
+	if isLookup {
+		return "/usr/bin/" + baseName(texts[len(texts)-1]), true
+	}
+	printer := command{words: newWords(texts)}
+	return strings.TrimRight(printer.printedText(name), "\n"), true
+}
+
+var fieldSplitter = strings.NewReplacer(" ", wordBreak, "\t", wordBreak, "\n", wordBreak)
+
+func splitUnlessQuoted(text string, isQuoted bool) string {
+	if isQuoted {
+		return text
+	}
+	return fieldSplitter.Replace(text)
 }
 
 var quotedShellEscapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\$`, `$`, "\\`", "`")
@@ -294,20 +417,12 @@ func unescapeShell(text string, isQuoted bool) string {
 	return shellEscapes.Replace(text)
 }
 
-// unquoteSingle returns the value of '…', or of $'…' with its escapes in hexadecimal.
+// unquoteSingle returns the value of '…' or $'…'.
 func unquoteSingle(part *syntax.SglQuoted) string {
-	if !part.Dollar {
-		return part.Value
+	if part.Dollar {
+		return decodeEscapes(part.Value)
 	}
-	var out strings.Builder
-	for i, piece := range strings.Split(part.Value, `\x`) {
-		if code, ok := ParseNumber("0x" + piece[:min(len(piece), 2)]); ok && i > 0 && code >= ' ' {
-			out.WriteByte(byte(code))
-			piece = piece[min(len(piece), 2):]
-		}
-		out.WriteString(piece)
-	}
-	return out.String()
+	return part.Value
 }
 
 func (b *builder) expandParameter(part *syntax.ParamExp, isQuoted bool, w *word) string {
@@ -319,16 +434,17 @@ func (b *builder) expandParameter(part *syntax.ParamExp, isQuoted bool, w *word)
 		return wordBreak
 	}
 	words, ok := b.lookUpVariable(name)
+	w.isUncertain = w.isUncertain || b.uncertainVariables[name] || part.Exp != nil || part.Repl != nil || part.Slice != nil || part.Length
+	hasDefault := part.Exp != nil && part.Exp.Word != nil && strings.ContainsAny(part.Exp.Op.String(), "-=")
+	switch {
+	case hasDefault && len(words) == 0:
+		return splitUnlessQuoted(b.expandParts(part.Exp.Word.Parts, isQuoted, nil, w), isQuoted)
+	case !b.skipsSubstitutions && !part.Short:
+		b.addSubstitutions(part)
+	}
 	if !ok {
 		w.isUnknown = true
-		if !b.skipsSubstitutions {
-			b.addSubstitutions(part)
-		}
 		return "$" + name
 	}
-	text := strings.Join(words, " ")
-	if isQuoted && len(words) < 2 {
-		return text
-	}
-	return strings.ReplaceAll(text, " ", wordBreak)
+	return splitUnlessQuoted(strings.Join(words, wordBreak), isQuoted)
 }

@@ -26,7 +26,7 @@ e2e-check: ## fengsui-check under Debian's Wine, and on Debian's kernel in QEMU
 	@$(MAKE) --no-print-directory check-programs CHECK_TARGETS="windows-amd64 linux-amd64"
 	deploy/unpack audit-guest
 	deploy/unpack-wine
-	CHECK_PROGRAMS=$(CURDIR)/bin/check $(AS_SHIPPED) ./node/cli/fengsui-check -count 1 -timeout 30m -v -run 'UnderWine|InAGuest'
+	CHECK_PROGRAMS=$(CURDIR)/bin/check $(AS_SHIPPED) ./node/cli/fengsui-check ./analyze/cmdline -count 1 -timeout 30m -v -run 'UnderWine|InAGuest'
 bench-check-memory: ## the peak memory of fengsui-check on 1 GB of EVTX files
 	@$(MAKE) --no-print-directory check-programs CHECK_TARGETS=linux-amd64
 	CHECK_PROGRAMS=$(CURDIR)/bin/check $(AS_SHIPPED) ./node/cli/fengsui-check -timeout 30m -run '^$$' -bench Gigabyte -benchtime 1x
