@@ -24,8 +24,8 @@ type Finding struct {
 	IsRoutine     bool
 	commandDigest string // see alert.LabelCommandDigest
 
-	isInScriptFile  bool
-	isLikelyRun     bool // it stands in a branch, but in code that is written to be run once
+	source          codeSource // unknown if the actor is odd
+	isLikelyRun     bool       // it stands in a branch, but in code that is written to be run once
 	isLeftOutOfSums bool
 }
 

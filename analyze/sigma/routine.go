@@ -31,7 +31,9 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 	hasOddActor := s.hasOddActor()
 	isLoaded := s.activity.Execution == activity.Loaded
 	isManaged := s.source == fromManagement && !hasOddActor
-	f.isInScriptFile = s.source != fromUnknown && !hasOddActor
+	if !hasOddActor {
+		f.source = s.source
+	}
 	// Tools and modules offer many branches, of which few are taken. A command line and a dropped script have one purpose.
 	f.isLikelyRun = isLoaded && s.activity.IsConditional && !isManaged && (hasOddActor || s.event.Find(event.ProcessCommandLine) != nil)
 	f.isLeftOutOfSums = isManaged || s.isOnlyOffered() && !f.isLikelyRun

@@ -16,7 +16,7 @@ import (
 	"fengsui/capture/event"
 )
 
-// weakStage stands for the stages of all weak signals and ordinary settings. A script that sets up a machine changes many.
+// weakStage stands for the stages of weak signals and of most ordinary settings, which together count as one.
 const weakStage = "weak"
 
 // linkSums links each correlation that adds up findings to the rules that it names, and replaces its patterns by their
@@ -62,15 +62,21 @@ func (f *Finding) valueFor(sum rule.CorrelationType) string {
 	switch {
 	case f.isLeftOutOfSums, level != "low" && level != "medium":
 		return ""
-	case sum == rule.WeakSignalCount && (f.isInScriptFile || f.Execution == ""):
+	case f.Rule.Level == "low" && f.source != fromUnknown, sum == rule.WeakSignalCount && f.Execution == "":
 		return ""
 	case sum == rule.WeakSignalCount:
 		return f.Rule.Key()
 	}
 	stage := stages.StageOf("", map[string][]string{stages.LabelTechnique: f.Rule.Techniques()})
 	isSetting := f.IsRoutine && f.Rule.Routine&(rule.RoutineSetting|rule.RoutineAlways) != 0
-	// Fetching a program is as common as a setting, but a back door begins with it.
-	if f.Rule.Level == "low" || isSetting && stage != stages.Control {
+	switch {
+	case f.Rule.Level == "low":
+		return weakStage
+	// A back door also fetches a program and weakens a defence. The other settings are what scripts are for.
+	case isSetting && stage != stages.Control && stage != stages.Evasion:
+		if f.source >= fromSiteScript {
+			return ""
+		}
 		return weakStage
 	}
 	return string(stage)

@@ -264,8 +264,9 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1484, attack.t1562.001]
-logsource: {product: windows, service: security}
+logsource: {product: windows, category: activity}
 detection:
   changed:
   - EventID: [4713, 4739]
@@ -274,7 +275,9 @@ detection:
   logoff: {DomainPolicyChanged: Logoff Policy}
   stricter: [{MinPasswordLength|gte: 8}, {LockoutThreshold|gte: 1, LockoutThreshold|lte: 10}]
   weaker: [{MinPasswordLength|lt: 8}, {LockoutThreshold: 0}, {PasswordProperties: [0, 16, 17]}]
-  condition: changed and not group_policy and not logoff and (weaker or not stricter)
+  command: {Tool: [net, set-addefaultdomainpasswordpolicy], Arguments: [-lockoutthreshold=0, -minpwlen=0, -minpasswordlength=0,
+      -complexityenabled=$false]}
+  condition: (changed and not group_policy and not logoff and (weaker or not stricter)) or command
 ---
 name: windows-logon-right-granted
 title: A user gave an account the right to log on, or lifted a ban

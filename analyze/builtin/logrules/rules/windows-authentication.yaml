@@ -270,7 +270,9 @@ detection:
   network: {EventID: 4624, AuthenticationPackageName: NTLM, LogonType: 3, TargetUserSid|startswith: S-1-5-21-}
   random: {WorkstationName|re: '^[A-Za-z0-9]{16}$'}
   mixed_case: {WorkstationName|re: '[a-z][A-Z].*[a-z][A-Z]'}
-  unnamed: {TargetUserSid|endswith: '-500', WorkstationName: [null, '-'], KeyLength: 0, IpAddress|contains: .}
+  unnamed:
+  - {TargetUserSid|endswith: '-500', WorkstationName: [null, '-'], KeyLength: 0, IpAddress|contains: .}
+  - {WorkstationName: [kali, parrot, nmap]}
   condition: network and ((random and mixed_case) or unnamed)
 ---
 name: windows-base-explicit-credentials

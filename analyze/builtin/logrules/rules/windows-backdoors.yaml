@@ -32,7 +32,7 @@ logsource: {product: windows, category: activity}
 detection:
   page: {Activity: file_write, Path|endswith: [.asp, .aspx, .ashx, .asmx, .php, .jsp, .jspx]}
   command_in_site:
-    Program: [cmd, powershell, pwsh, certutil, curl, bitsadmin, wscript, cscript]
+    Program: [cmd, powershell, xcopy, pwsh, certutil, curl, bitsadmin, wscript, cscript]
     Path|contains: [\wwwroot\, \webapps\, \htdocs\, \www\, \httpproxy\, \clientaccess\, \template\layouts\]
   java_upload: {Program: [java, javaw, 'tomcat*'], Path|contains: [\upload, \attach, \images\, \static\, \css\, \js\]}
   echoed: {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[ %?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}

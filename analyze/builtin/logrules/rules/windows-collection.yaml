@@ -147,6 +147,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1114.001]
 logsource: {product: windows, category: activity}
 detection:

@@ -33,7 +33,9 @@ detection:
   - {Arguments|all: [tunnel, --accept-server-license-terms]}
   - {Arguments|all: [tunnel, run, --token]}
   - {Tool: [3proxy, frps, wstunnel, rathole, iodine, pingtunnel, neoreg, suo5]}
-  ssh: {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
+  ssh:
+  - {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
+  - {Tool: [ssh, plink], Arguments|all: [-n], Arguments|re: '^-d=(\S+:)?\d+$'}
   condition: proxy or netsh or tool or ssh
 ---
 name: windows-tunnel-service
@@ -63,7 +65,10 @@ proves: none
 tags: [attack.t1090.003]
 logsource: {product: windows, category: process_creation}
 detection:
-  started: [{Program: [tor, obfs4proxy, lyrebird]}, {ProgramPath|contains: \tor browser\}]
+  started:
+  - {Program: [tor, obfs4proxy, lyrebird]}
+  - {ProgramPath|contains: \tor browser\}
+  - {Tool: [curl, wget], Arguments|re: '\.onion([:/]|$)'}
   condition: started
 ---
 name: windows-reverse-shell
@@ -93,7 +98,9 @@ tags: [attack.t1071, attack.t1055]
 logsource: {product: windows, category: network_connection}
 detection:
   outgoing: {Initiated: 'true', DestinationIp|contains: .}
-  quiet: {Image|endswith: [\winlogon.exe, \csrss.exe, \wininit.exe, \smss.exe, \dwm.exe, \userinit.exe, \wscript.exe, \cscript.exe, \wmic.exe, \gpupdate.exe]}
+  quiet:
+  - {Image|endswith: [\winlogon.exe, \csrss.exe, \wininit.exe, \smss.exe, \dwm.exe, \userinit.exe, \wscript.exe, \cscript.exe, \wmic.exe, \gpupdate.exe]}
+  - {Image|contains: [':\Users\Public\', ':\PerfLogs\', ':\Windows\Tasks\', \$Recycle.Bin\, ':\Windows\Fonts\']}
   web_user: {Image|endswith: [\powershell.exe, \pwsh.exe, \rundll32.exe, \dllhost.exe, \msbuild.exe, \explorer.exe, \lsass.exe, \werfault.exe]}
   usual_port: {DestinationPort: [21, 25, 53, 80, 88, 135, 389, 443, 445, 465, 587, 636, 3268, 5985, 5986, 9389]}
   dynamic_rpc: {DestinationPort|gte: 49152}
@@ -275,7 +282,8 @@ detection:
   - {Tool: datasvcutil, Arguments: -uri}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
-  condition: upload and address and not inside
+  in_pings: {Command|contains|all: [networkinformation.ping, get-content, ' -readcount ', .send(]}
+  condition: (upload and address and not inside) or in_pings
 ---
 name: windows-script-calls-web-service
 title: A script host looked up a paste, chat or file drop service

@@ -118,6 +118,7 @@ detection:
   - {TargetProgram: [lsass, msmpeng], Program: werfaultsecure, Access: all, CallTrace|contains: [dbgcore.dll, dbghelp.dll]}
   - {Tool: [adplus, cdb, ntsd, dump64, dotnet-dump, avdump, processdump], Arguments: [-hang, collect, --dump_file, '.dump*', '*.dmp']}
   - {Tool: [livekd, livekd64], Arguments: [-o, -m, -ml]}
+  - {Tool: procdump, ArgumentFolder: shared}
   condition: dump
 ---
 name: windows-lsa-package
@@ -138,6 +139,7 @@ detection:
   - Key|endswith: [\control\lsa\security packages, \control\lsa\osconfig\security packages, \control\lsa\authentication packages,
       \control\lsa\notification packages, \services\ntds\lsadbextpt, \services\ntds\directoryserviceextpt, \lsaextensionconfig\lsasrv\extensions]
   - Key|endswith: \networkprovider\providerpath
+  - {Key|endswith: \securityproviders\securityproviders, Value|contains: ','}
   installer: {Program: [msiexec, tiworker, trustedinstaller, poqexec, drvinst, lsass, services, svchost, setuphost], ProgramFolder: protected}
   package: {EventID: 4622, SecurityPackageName|contains: .dll}
   known_package:
@@ -191,7 +193,8 @@ logsource: {product: windows, category: registry_write}
 detection:
   weakened:
   - {Key|endswith: \control\lsa\lmcompatibilitylevel, Value: ['0', '1', '2']}
-  - {Key|endswith: [\control\lsa\nolmhash, \msv1_0\ntlmminclientsec, \msv1_0\restrictsendingntlmtraffic], Value: '0'}
+  - {Key|endswith: [\control\lsa\nolmhash, \msv1_0\ntlmminclientsec, \msv1_0\ntlmminserversec, \msv1_0\restrictreceivingntlmtraffic,
+      \msv1_0\restrictsendingntlmtraffic], Value: '0'}
   policy: {Program: [services, svchost, lsass, mmc, tiworker, poqexec], ProgramFolder: protected}
   condition: weakened and not policy
 ---
@@ -215,6 +218,8 @@ detection:
   - Command|re: '(shadowcopy|@gmt-)\S{0,60}\\config\\(sam|security|system)\b'
   - Tool: [invoke-powerdump, get-passhashes, get-lsasecret]
   - {Tool: [certutil, get-content, type, 7z, rar, makecab, expand], Arguments|re: '\\config\\(regback\\)?(sam|security)$'}
+  - {Tool: reg, Arguments: query, Arguments|re: '^(hklm|hkey_local_machine)\\(sam\\sam|security\\(policy\\secrets|cache))'}
+  - {Tool: mklink, Arguments|re: '\\system32\\config(\\(sam|security))?$'}
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
   - Path|re: '\\(temp|public|desktop|downloads|programdata)\\sam([-_]20[\d-]+)?$'
@@ -382,8 +387,9 @@ detection:
     ShareName|endswith: \C$
     RelativeTargetName|contains: [\Microsoft\Credentials\, \Microsoft\Protect\S-1-, \Microsoft\Vault\]
   # Compliance checks list these files without reading them.
-  listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104], PipedTo: [null, select-object, measure-object, where-object]}
-  passed_on: {PipedTo: [copy-item, get-content, select-string, foreach-object, compress-archive, get-itemproperty]}
+  listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104]}
+  passed_on: [{PipedTo: &readers [copy-item, get-content, select-string, compress-archive, get-itemproperty]}, {PipedTo: foreach-object,
+      Tools: *readers}, {Arguments|startswith: [hkcu, hklm, 'registry::']}]
   condition: (command or share) and (passed_on or not listed)
 ---
 name: windows-credential-manager
@@ -424,7 +430,9 @@ detection:
   - Command|contains: [\key4.db, \key3.db, \logins.json, \signons.sqlite, get-chromedump, get-foxdump, get-chromecreds, password_value from logins]
   - Command|contains|all: [--remote-debugging-port, --headless, \user data]
   - {Tool: [copy, xcopy, robocopy, copy-item, esentutl], Arguments|endswith: [\cookies.sqlite, \user data\local state, \web data, \webcachev01.dat]}
-  cleanup: {Tool: [del, erase, rd, rmdir, remove-item]}
+  cleanup:
+  - {Tool: [del, erase, rd, rmdir, remove-item]}
+  - {Tool: [get-childitem, get-item, join-path], PipedTo: [null, remove-item], Tools: remove-item}
   opened: {EventID: 4663, ObjectName|endswith: &stores [\Login Data, \Network\Cookies, \key4.db, \key3.db, \logins.json, \cookies.sqlite]}
   browser:
     ProcessName|contains: [':\Program Files', \Application\, \Mozilla Firefox\, \Opera\, \QQBrowser\, \SogouExplorer\, \Windows Defender\, \360safe\, \huorong\,
@@ -458,8 +466,9 @@ detection:
   - Command|contains|all: [mms_management_agent, encrypted_configuration]
   - Command|contains: [get-aadintsynccredentials, get-keepassdatabasekey, '[veeam.backup.common.protectedstorage]']
   # Compliance checks list these files without reading them.
-  listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104], PipedTo: [null, select-object, measure-object, where-object]}
-  passed_on: {PipedTo: [copy-item, get-content, select-string, foreach-object, compress-archive, get-itemproperty]}
+  listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104]}
+  passed_on: [{PipedTo: &readers [copy-item, get-content, select-string, compress-archive, get-itemproperty]}, {PipedTo: foreach-object,
+      Tools: *readers}, {Arguments|startswith: [hkcu, hklm, 'registry::']}]
   condition: ((reader and store) or database) and (passed_on or not listed)
 ---
 name: windows-password-manager-memory

@@ -71,6 +71,7 @@ detection:
   - {Tool: [remove-etwtraceprovider, set-etwtraceprovider, stop-etwtracesession], Arguments|contains: eventlog-}
   - {Command|re: '(\bset |\bsetx |\$env:)complus_etw(enabled|flags) ?[= ] ?0'}
   - {Tool: [taskkill, stop-process], Arguments|re: '^(sysmon(64)?|winlogbeat|nxlog)(\.exe)?$'}
+  - {Tool: auditpol, Arguments: -restore, ArgumentFolder: [shared, windows_temp, user_temp]}
   policy:
     EventID: 4719
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
@@ -154,6 +155,7 @@ detection:
   - {Tool: wmic, Arguments|all: [msft_mppreference, call], Arguments: [add, set]}
   - {Tool: [dism, uninstall-windowsfeature, remove-windowsfeature], Arguments|startswith: windows-defender, Command|re: 'disable-feature|-windowsfeature'}
   - {Tool: [invoke-cimmethod, invoke-wmimethod], Arguments: msft_mppreference}
+  - {Tool: disable-windowsoptionalfeature, Arguments: [windows-defender, windows-defender-features]}
   condition: (setting and weakened) or removed
 ---
 name: windows-defender-weakened
@@ -230,7 +232,7 @@ detection:
   stop:
   - Tool: [taskkill, tskill, pskill, pssuspend, ntsd, stop-process, stop-service]
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled]}
-  - {Tool: set-service, Arguments: disabled}
+  - {Tool: set-service, Arguments: [disabled, manual, stopped]}
   - {Tool: fltmc, Arguments: unload}
   - {Tool: wmic, Arguments: [delete, terminate, uninstall, stopservice, changestartmode]}
   - PipedTo: [stop-process, stop-service]
@@ -320,7 +322,7 @@ detection:
     Program: [reg, regedit, powershell, pwsh]
   - {Key|endswith: [\parameters\autoshareserver, \parameters\autosharewks], Value: '0', Program: [reg, powershell, pwsh], Origin: [remote_execution, web_server]}
   - {Key|endswith: [\lsa\limitblankpassworduse, \lsa\runaspplboot, \deviceguard\requireplatformsecurityfeatures, \credentialguard\enabled,
-      \ci\policy\verifiedandreputablepolicystate, \crashcontrol\crashdumpenabled, \windows\requiresignedappinit_dlls,
+      \ci\policy\verifiedandreputablepolicystate, \windows\requiresignedappinit_dlls,
       \apphost\enablewebcontentevaluation, \zonemap\protocoldefaults\http, \zonemap\protocoldefaults\https], Value: '0'}
   - {Key|endswith: [\disablehypervisorenforcedpagingtranslation, \windows\loadappinit_dlls, \attachments\hidezoneinfoonproperties,
       \attachments\scanwithantivirus, \mrt\dontreportinfectioninformation, \schedule\configuration\enableat, \download\runinvalidsignatures],
@@ -331,6 +333,7 @@ detection:
   - {Command|re: 'fsutil behavior set symlinkevaluation .{0,20}r2[lr]:1'}
   - {Tool: set-processmitigation, Arguments: -disable}
   - {Tool: wmic, Arguments: stdregprov, Arguments|re: '^(set\w+value|createkey|delete(key|value))$'}
+  - {Tool: [reg, regedit, regini], Arguments: [import, -s], ArgumentFolder: shared}
   unlocked: {DeletedKey|endswith: \environment\__pslockdownpolicy}
   managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec], ProgramFolder: protected}
   condition: (weakened or command or unlocked) and not managed
@@ -344,7 +347,7 @@ level: medium
 proves: none
 routine: setting
 tags: [attack.t1112, attack.t1562.001]
-logsource: {product: windows, category: registry_write}
+logsource: {product: windows, category: activity}
 detection:
   weakened:
   - Key|contains: \microsoft\office\
@@ -355,7 +358,8 @@ detection:
       \filevalidation\enableonload], Value: '0'}
   - {Key|endswith: '\trusted locations\\*\path', Value|contains: [\users\public, \temp, \downloads]}
   chosen: {Program: [svchost, winword, excel, powerpnt, outlook, msiexec], ProgramFolder: protected}
-  condition: weakened and not chosen
+  injected: {Command|contains|all: [.vbproject, codemodule.addfromstring(]}
+  condition: (weakened and not chosen) or injected
 ---
 name: windows-boot-protection-disabled
 title: Windows was set to start without its protections
@@ -583,7 +587,7 @@ tags: [attack.t1112, attack.t1564.001]
 logsource: {product: windows, category: registry_write}
 detection:
   changed:
-  - {Key|endswith: [\advanced\showsuperhidden, \parameters\autoshareserver, \parameters\autosharewks], Value: '0'}
+  - {Key|endswith: [\advanced\showsuperhidden, \crashcontrol\crashdumpenabled, \parameters\autoshareserver, \parameters\autosharewks], Value: '0'}
   - {Key|endswith: [\advanced\hidefileext, '\policies\explorer\no*', '\policies\explorer\hide*', \au\noautoupdate], Value: '1'}
   - {Key|endswith: \advanced\hidden, Value: '2'}
   by_command: [{Execution|exists: true}, {Program: [reg, powershell, pwsh, wscript, cscript]}]

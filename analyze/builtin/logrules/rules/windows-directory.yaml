@@ -114,6 +114,7 @@ detection:
   group:
   - TargetSid: [S-1-5-32-548, S-1-5-32-549, S-1-5-32-550, S-1-5-32-551, S-1-5-32-557, 'S-1-5-21-*-516', 'S-1-5-21-*-520', 'S-1-5-21-*-526', 'S-1-5-21-*-527']
   - TargetUserName: [DnsAdmins, Organization Management, Exchange Windows Permissions, Exchange Trusted Subsystem]
+  - {TargetSid: [S-1-5-32-555, S-1-5-32-562, S-1-5-32-580], MemberSid: [S-1-1-0, S-1-5-7]}
   # A site may audit changes of the directory but not of groups.
   member:
     EventID: 5136
@@ -125,6 +126,8 @@ detection:
   - {Tool: net, Arguments|all: [group, '-ad*'], Command|re: '(domain|enterprise|schema) admins'}
   - {Tool: [add-adgroupmember, add-domaingroupmember], Command|re: '(domain|enterprise|schema) admins|dnsadmins'}
   - {Tool: dsmod, Arguments: -addmbr, Command|re: 'group .{0,10}cn=(domain|enterprise|schema) admins'}
+  - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: &operators [backup operators, account operators, server operators, dnsadmins]}
+  - {Tool: [add-localgroupmember, add-adgroupmember], Arguments: *operators}
   condition: (joined and group) or member or primary_group or command
 ---
 name: windows-self-added-to-group
@@ -366,6 +369,7 @@ description: A task, script or service in a policy runs on every computer that g
 description_zh: 组策略中的任务、脚本或服务会在应用该策略的每台计算机上运行，勒索软件常以此在域内扩散。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1484.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -399,6 +403,7 @@ detection:
     Command|re: '(-filter \*|get-domaincomputer|get-netcomputer).{0,120}(ms-mcs-admpwd|mslaps-password)\b'
   - Command|contains: ['ms-mcs-admpwd=\*', 'get-admpwdpassword -computername \*', get-lapspasswords, get-lapscomputers, gmsapasswordreader, goldengmsa,
       convertfrom-admanagedpasswordblob $, ' -properties msds-managedpassword']
+  - {Tool: [get-adcomputer, get-adobject, dsquery], Arguments|contains: ms-mcs-admpwd, CommandSource: process}
   condition: read
 ---
 name: windows-dns-plugin

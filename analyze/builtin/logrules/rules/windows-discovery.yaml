@@ -70,6 +70,7 @@ detection:
   command:
   - {Tool: setspn, Arguments: -q, Arguments|contains: '\*'}
   - Command|re: ' -filter .{0,60}\b(serviceprincipalnames? -(ne|like)|(doesnotrequirepreauth|trustedfordelegation|trustedtoauthfordelegation|admincount) -eq)'
+  - Command|re: 'useraccountcontrol -band (4194304|524288|16777216)|\$_\.(doesnotrequirepreauth|trustedfordelegation)'
   condition: filter or command
 ---
 name: windows-directory-exported

@@ -105,7 +105,7 @@ tags: [attack.t1059.005, attack.t1059.007, attack.t1204.002]
 logsource: {product: windows, category: command}
 detection:
   host: {Tool: [wscript, cscript]}
-  folder: {ArgumentFolder: [downloads, user_temp, windows_temp, shared, received]}
+  folder: {ArgumentFolder: [downloads, user_temp, shared, received]}
   loose: {Command|re: '\\(programdata|appdata\\(roaming|local))\\[^\\]+\.(vb[se]|jse?|wsf)\b'}
   disguised:
   - Command|endswith: [.jse, .vbe]
@@ -270,13 +270,15 @@ description_zh: 日常办公不需要下载屏幕保护程序、HTML 应用或�
 level: medium
 proves: none
 tags: [attack.t1566.002, attack.t1189, attack.t1204.002]
-logsource: {product: windows, category: create_stream_hash}
+logsource: {product: windows, category: activity}
 detection:
-  marked: {TargetFilename|endswith: ':Zone.Identifier'}
+  marked: {EventID: 15, TargetFilename|endswith: ':Zone.Identifier'}
   code:
   - TargetFilename|contains: ['.hta:', '.scr:', '.pif:', '.vbe:', '.jse:', '.wsf:', '.xll:', '.iqy:', '.settingcontent-ms:']
   - {TargetFilename|contains: ['.exe:', '.lnk:', '.vbs:', '.js:', '.bat:'], TargetFilename|re|i: '\.(docx?|xlsx?|pdf|wps|jpg|txt) *\.[a-z]+:'}
-  condition: marked and code
+  double: {Activity: file_write, Path|endswith: [.exe, .scr, .vbs, .hta, .bat, .ps1],
+      Path|re: '\.(docx?|xlsx?|pptx?|pdf|wps|rtf|jpg|png) *\.[a-z1]+$'}
+  condition: (marked and code) or double
 ---
 name: windows-archive-starts-script
 title: A script was started from inside an archive
@@ -360,7 +362,9 @@ detection:
   script:
     Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace]
     PathFolder: [app_data, user_temp, windows_temp, shared]
-  shell: {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl], PathFolder: shared}
+  shell:
+  - {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl, xcopy, expand, bitsadmin, wscript, cscript, mshta], PathFolder: shared}
+  - {ProgramFolder: writable, Path|contains: [':\perflogs\', ':\windows\tasks\', ':\windows\tracing\', \spool\drivers\color\]}
   desktop: {Path|contains: \users\public\desktop\}
   code: {Path|endswith: [.bat, .cmd, .ps1, .vbs, .js, .hta]}
   condition: ((program and (script or shell)) or (code and shell)) and not desktop
@@ -410,7 +414,7 @@ detection:
       'invoke-*passwordspray*', 'invoke-*uacbypass*', 'invoke-poshrat*', invoke-wscriptbypassuac, invoke-zerologon, invoke-lazagne,
       invoke-adsbackdoor, invoke-backdoorlnk, invoke-smbscanner, invoke-smbautobrute, invoke-filefinder, invoke-stealthuserhunter,
       invoke-processhunter, invoke-checklocaladminaccess, invoke-userimpersonation, invoke-dnsexfiltrator, invoke-powerthief, invoke-runascs,
-      invoke-sqloscmd, invoke-wmimplant, invoke-netripper, start-dnscat2, winpwn, add-persistence, add-scrnsavebackdoor, add-exfiltration,
+      invoke-sqloscmd, invoke-wmimplant, invoke-netripper, start-dnscat2, winpwn, add-scrnsavebackdoor, add-exfiltration,
       do-exfiltration, install-ssp, install-servicebinary, write-servicebinary, write-useraddmsi, find-pathdllhijack, find-processdllhijack,
       find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-unquotedservice, get-serviceunquoted, get-foresttrust,
       get-netforesttrust, get-domainforeignuser, set-domainuserpassword, set-macattribute, set-masterbootrecord, enable-duplicatetoken,

@@ -50,8 +50,11 @@ proves: none
 tags: [attack.t1036.003]
 logsource: {product: windows, category: command}
 detection:
-  copied: {Tool: [copy, xcopy, robocopy, copy-item],
-      Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic|svchost|lsass|msiexec|schtasks|net1?|reg|curl|cmstp|odbcconf)\.exe$'}
+  copied:
+  - {Tool: [copy, xcopy, robocopy, copy-item],
+        Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic|svchost|lsass|msiexec|schtasks|net1?|reg|curl|cmstp|odbcconf)\.exe$'}
+  - {Tool: [copy, xcopy, copy-item], Arguments|re: '\\(system32|syswow64)\\[^\\]+\.(exe|dll)$', OutputFolder: [shared, app_data, user_temp,
+      windows_temp, program_data], CommandSource: process}
   condition: copied
 ---
 name: windows-program-disguised
@@ -232,12 +235,13 @@ description: A stream is attached to another file, and neither Explorer nor dir 
 description_zh: 备用数据流依附于其他文件，在资源管理器和 dir 命令中都看不到。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1564.004]
 logsource: {product: windows, category: activity}
 detection:
   stream:
   - {Activity: process_creation, Program|contains: ':'}
-  - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+\.(dll|vbs|js|ps1|bat|hta|cab)\b'}
+  - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+\.(dll|vbs|js|ps1|bat|hta|cab|reg)\b'}
   - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+', CommandLine|re|i: '\.[a-z]{2,4}:[\w-]+\.exe\b'}
   - {Activity: file_write, Path|endswith: [.exe, .dll, .vbs, .js, .ps1, .bat, .hta], Path|re: '\\[^\\:]+:[^\\:]+$'}
   - Command|re: ' -stream .{0,80}\| ?(iex|invoke-expression)\b'
@@ -280,6 +284,9 @@ detection:
   - Arguments|re: '\\(system32|syswow64)\\[^\\]+\.(exe|dll)$'
   - Arguments|contains: [\windows defender, \winevt\logs, \config\sam, \config\security]
   - {Arguments: ['c:', 'c:\', 'c:\\\*', 'c:\windows'], Arguments|re: '^(everyone|\*s-1-1-0):\S*f'}
+  - {Arguments|re: '^(everyone|\*s-1-1-0):\S*f', ArgumentFolder: [shared, system, windows_temp, user_temp]}
+  - {Arguments|re: '^-deny=(system|administrators|\*s-1-5-(18|32-544)):'}
+  - Arguments|re: '\\system32\\drivers\\[^\\]+\.sys$'
   condition: tool and file
 ---
 name: windows-system-program-loads-stray-library
@@ -349,9 +356,10 @@ tags: [attack.t1574.001, attack.t1036.005]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Program: [powershell, pwsh, wscript, cscript, mshta, certutil, winword, excel, w3wp, sqlservr]
+  - Program: [powershell, pwsh, wscript, cscript, mshta, certutil, winword, excel, w3wp, sqlservr]
     Path|contains: [':\windows\system32\', ':\windows\syswow64\']
     Path|endswith: [.dll, .exe, .sys]
+  - {Program: [cmd, xcopy, curl, bitsadmin, esentutl], Path|re: ':\\windows\\(system32|syswow64)\\(wbem\\|spool\\prtprocs\\\w+\\)?[^\\]+\.dll$'}
   module: {Path|contains: [\windowspowershell\, \config\systemprofile\, \driverstore\]}
   condition: written and not module
 ---

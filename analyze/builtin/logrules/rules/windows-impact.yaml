@@ -95,7 +95,7 @@ description: >-
 description_zh: 命令仅用口令加密磁盘、删除开机解锁所用的密钥，或在恢复界面留下信息。有的勒索攻击不需要自带加密程序。
 level: high
 proves: ransomware victim:suspicious
-routine: loaded
+routine: script
 tags: [attack.t1486]
 logsource: {product: windows, category: activity}
 detection:

@@ -188,7 +188,8 @@ detection:
   accepted:
     Initiated: 'false'
     Protocol: tcp
-    Image|endswith: [\powershell.exe, \pwsh.exe, \rundll32.exe, \regsvr32.exe, \wscript.exe, \cscript.exe, \msbuild.exe, \installutil.exe, \notepad.exe, \cmd.exe]
+    Image|endswith: [\powershell.exe, \pwsh.exe, \rundll32.exe, \regsvr32.exe, \wscript.exe, \cscript.exe, \msbuild.exe, \installutil.exe,
+      \notepad.exe, \cmd.exe, \nc.exe, \nc64.exe, \ncat.exe]
   local: {SourceIp|fieldref: DestinationIp}
   condition: accepted and not local
 ---

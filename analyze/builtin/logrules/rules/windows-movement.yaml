@@ -315,7 +315,8 @@ detection:
   session: {ParentProgram: [wsmprovhost, winrshost]}
   started:
   - Image|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \Desktop\]
-  - Program: [systeminfo, tasklist, quser, wmic, vssadmin, ntdsutil, curl, msbuild, installutil, klist, cmdkey, notepad, calc]
+  - Program: [systeminfo, ipconfig, netstat, arp, qwinsta, tasklist, quser, wmic, vssadmin, ntdsutil, curl, msbuild, installutil, klist, cmdkey,
+      notepad, calc]
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, certutil, bitsadmin, net, reg, schtasks, whoami, hostname, nltest]
   condition: session and started
 ---
@@ -855,6 +856,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1091]
 logsource: {product: windows, category: file_write}
 detection:

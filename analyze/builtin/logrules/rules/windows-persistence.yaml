@@ -61,6 +61,7 @@ detection:
   - Value|re: '(:|\\programdata|\\appdata\\(roaming|local)|%appdata%)\\[^\\]+\.(exe|dll|js|cmd)\b'
   - Value|re: 'rundll32(.*\\(appdata|programdata)\\|(\.exe)?\W* [\w-]+\.dll,(start|run|main|#\d+)$)'
   - ProgramFolder: [shared, received]
+  - Value|re: '\\(appdata\\(roaming|local)|programdata)\\microsoft\\(windows\\)?[^\\]+\.(exe|dll)'
   installed: {Value|re: '^"?([a-z]:\\program files|%programfiles|([a-z]:\\windows\\system32\\)?ctfmon)'}
   # Installers clean up after the next restart.
   cleanup: {Key|contains: \runonce\,
@@ -85,6 +86,7 @@ detection:
   code:
   - Path|endswith: [.exe, .dll, .com, .scr, .pif, .bat, .cmd, .ps1, .vbs, .vbe, .js, .jse, .wsf, .hta, .jar, .py]
   - Program: [powershell, pwsh, cmd, wscript, cscript, mshta, rundll32, regsvr32, winword, excel, winrar, 7z, 7zg, 7zfm]
+  - ProgramFolder: [shared, received]
   # The rule windows-remote-startup-file reports these writers.
   remote: {Program: [system, share, mstsc]}
   setting: {Path|endswith: \desktop.ini}
@@ -229,6 +231,7 @@ description: A shim database can make a program load foreign code each time it s
 description_zh: Shim 数据库可以让指定程序每次启动时加载外来代码。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1546.011]
 logsource: {product: windows, category: activity}
 detection:
@@ -289,6 +292,7 @@ description: Windows loads such an extension with high privileges at every start
 description_zh: 这类扩展会在每次开机时被 Windows 以高权限加载。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1547.003, attack.t1547.010, attack.t1547.012]
 logsource: {product: windows, category: registry_write}
 detection:

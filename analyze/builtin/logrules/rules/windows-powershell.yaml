@@ -14,13 +14,16 @@ tags: [attack.t1059.001, attack.t1105]
 logsource: {product: windows, category: command}
 detection:
   fetch:
-    Command|contains: [downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, 'curl ', xmlhttp, winhttprequest, resolve-dnsname]
+    Command|contains: [downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, 'curl ', xmlhttp, winhttprequest, resolve-dnsname,
+      nslookup, .load(http]
   run:
   - {Tool: [invoke-webrequest, invoke-restmethod, resolve-dnsname], PipedTo: code}
   - Command|re:
     - '\b(iex|invoke-expression)\b.{0,120}(download(string|data)|\bcurl\b|invoke-(webrequest|restmethod)|resolve-dnsname|\.responsetext)'
     - '(download(string|data)|\bcurl |invoke-(webrequest|restmethod)).{0,300}[|;] ?(iex|invoke-expression)\b'
     - '(::load|scriptblock\]::create)\(.{0,80}(download(string|data)|invoke-(webrequest|restmethod))'
+  - Command|re: '(downloadstring\(|\.load\(http).{0,200}\b(iex|invoke-expression)( \$\w+)?( ?[;}]|$)'
+  - {Command|re: '\b(iex|invoke-expression) ?\(.{0,20}nslookup '}
   condition: fetch and run
 ---
 name: windows-powershell-fetches-program
@@ -256,7 +259,9 @@ detection:
   agent:
   - ParentImage|contains: [':\Program Files', \Windows\CCM\, \WindowsAzure\, \AppData\Local\Programs\]
   - {Command|contains: [ansible, schemas.microsoft.com], Origin: [remote_execution, management]}
-  condition: encoded and action and not agent
+  # Programs that encode their commands spell the option out, and switch the profile off.
+  typed: {CommandLine|re|i: '^\S+ +[-/](e|ec|en|enco|encod) ', ParentKind: [shell, script_host]}
+  condition: encoded and (action or typed) and not agent
 ---
 name: windows-powershell-stray-script
 title: PowerShell ran a script from a shared folder, or from a file that poses as data
@@ -275,6 +280,8 @@ detection:
   - {Tools: powershell, Tool|endswith: .ps1, ToolFolder: shared}
   - {Tool: powershell, Arguments|endswith: .ps1, ArgumentFolder: [user_temp, received], Arguments|startswith: -windowstyle=h, ParentKind: [shell,
       script_host]}
+  - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1],
+      Command|re: 'start-process \S*(env:(te?mp|appdata|public)|\\temp\\|\\users\\public\\)'}
   data:
   - {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
   - {Tool: [type, get-content], Arguments|endswith: .ps1, PipedTo: powershell}

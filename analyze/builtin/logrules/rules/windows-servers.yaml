@@ -41,7 +41,10 @@ detection:
   server: {Origin: [web_server, database]}
   explores: {Tool: [ipconfig, netstat, tasklist, systeminfo, arp, route, qwinsta, dsquery, nslookup]}
   application: {Origin: application}
-  asked: [{Tool: [whoami, quser, nltest]}, {Tool: net, Arguments: [user, group, localgroup, view]}]
+  asked:
+  - {Tool: [whoami, quser, nltest]}
+  - {Tool: net, Arguments: [user, group, localgroup, view]}
+  - {Tool: [invoke-webrequest, invoke-expression, mshta, bitsadmin], Execution: started, Command|contains: 'http://'}
   condition: (server and explores) or (application and asked)
 ---
 name: windows-server-interpreter
@@ -114,7 +117,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   started:
     ParentKind: database
-    Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, wmic, ftp, curl]
+    Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, wmic, ftp, curl, net, reg, sc, schtasks, netsh, msiexec]
   backup: {Command|contains: [.bak, .trn, ' bcp ']}
   chained: {Command|re: '[&|;] |https?:| -enc'}
   condition: started and (chained or not backup)
@@ -182,6 +185,7 @@ detection:
   shell:
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, whoami, certutil, bitsadmin, schtasks, wmic, curl]
   - Command: [rundll32, net user *, net localgroup *]
+  - {Program: [regsvr32, rundll32], ArgumentFolder: writable}
   driver: {Command|contains: [\spool\, \program files]}
   chained: {Command|re: '[&|;]|https?:| -enc'}
   condition: spooler and shell and (chained or not driver)

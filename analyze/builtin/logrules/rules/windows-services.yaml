@@ -62,6 +62,9 @@ detection:
   - {Command|contains|all: ['register-scheduledtask ', new-scheduledtaskaction],
       Command|re: ' -user(id)? (nt authority\\)?system\b|-execute (cmd|powershell)'}
   - {Command|contains|all: [ps_scheduledtask, registerbyxml]}
+  - {Tool: new-scheduledtaskaction, ArgumentFolder: [shared, user_temp, windows_temp]}
+  - {Tool: new-scheduledtaskaction, Arguments|re: '^-execute=(\S*\\)?(mshta|rundll32|regsvr32|wscript|certutil|bitsadmin)\b'}
+  - {Tool: new-scheduledtaskprincipal, Arguments: -runlevel=highest, CommandSource: process}
   com_object: {Command|contains|all: [schedule.service, .registertaskdefinition(], Command|re: '\.path ?= ?\S*(cmd|powershell|mshta|wscript|rundll32)\b'}
   at: {CommandSource: process, Program: at, Command|re: '^at \d+:\d+ '}
   managed:

@@ -110,6 +110,7 @@ description: A function of a Windows library was called only to start a program 
 description_zh: 借系统 DLL 的导出函数启动程序或脚本，使其看起来出自系统本身。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.011]
 logsource: {product: windows, category: command}
 detection:
@@ -118,7 +119,9 @@ detection:
   - {Command|contains: [installscreensaver, ' -localserver {', 'mshtml*#135', 'mshtml*printhtml*.hta', shopenverbapplication http],
       ParentKind: [shell, script_host, office]}
   opener: {Command|contains: [fileprotocolhandler, openurl, shellexec_rundll]}
-  code: {CommandLine|re|i: '(handler|openurla?|_rundll)\b.*(\.(exe|hta|url|bat|cmd|vbs|js|ps1|scr)("| |$)|\b(cmd|powershell)\b)'}
+  code:
+  - {CommandLine|re|i: '(handler|openurla?|_rundll)\b.*(\.(exe|hta|url|bat|cmd|vbs|js|ps1|scr)("| |$)|\b(cmd|powershell)\b)'}
+  - {Arguments|endswith: [.exe, .hta, .vbs, .scr]}
   link: {Command|contains: [' http://', ' https://', \favorites\]}
   inf:
   - Command|contains: launchinfsection
@@ -127,7 +130,7 @@ detection:
     ParentProgram: [cmd, powershell, pwsh, wscript, cscript, mshta, 'python*', explorer, svchost, wmiprvse, winword, excel]
   installed: {Command|re: 'infsection\w* [^\\]*(\\program files|\\windows\\(inf|system32)\\|%\\(inf|system32)\\)'}
   setup: [{ParentKind: installer}, {ParentProgram: ie4uinit, ParentFolder: system}]
-  rundll32: {Command|startswith: 'rundll32 '}
+  rundll32: {Tool: rundll32}
   condition: rundll32 and (launcher or (opener and code and not link) or (inf and not installed and not setup))
 ---
 name: windows-rundll32-odd-library
@@ -137,10 +140,11 @@ description: The library has a false extension, lies in a public folder or on a 
 description_zh: 该 DLL 使用了虚假的扩展名、位于公共目录或远程服务器，或按序号而非函数名调用。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.011]
 logsource: {product: windows, category: command}
 detection:
-  rundll32: {Command|startswith: 'rundll32 '}
+  rundll32: {Tool: rundll32}
   library:
   - Command|re:
     - '^rundll32 [^,]*\.(txt|dat|jpg|png|gif|bmp|log|bin|db|pdf|tmp|ini)( ?,| [a-z#])'
@@ -151,7 +155,9 @@ detection:
   - {Command|re: '^rundll32 [^,]+\.dll ?, ?(#\d+|startw)$', ParentKind: [shell, script_host, office]}
   known: [{Command|contains: zzzzinvokemanagedcustomactionoutofproc, ParentProgram: [msiexec, null]},
       {Command|re: '^rundll32 ([a-z]:\\windows\\system32\\)?(shell32|url\.dll|printui)'}]
-  condition: rundll32 and library and not known
+  named: {Arguments|re: '^[a-z]:\\[^,]+\.\w+,'}
+  usual_type: {Command|contains: [.dll, .cpl, .ocx, .drv, .ax, .ime, .inf]}
+  condition: rundll32 and (library or (named and not usual_type)) and not known
 ---
 name: windows-regsvr32-proxy
 title: regsvr32 ran a script or a disguised library
@@ -169,6 +175,7 @@ detection:
   - Arguments|endswith: [.txt, .dat, .jpg, .png, .gif, .bmp, .log, .bin, .pdf, .tmp]
   - ArgumentFolder: shared
   - Arguments|re: '(\\programdata|\\appdata\\(roaming|local(\\temp)?))\\[^\\]+$'
+  - {Arguments|re: '^[a-z]:\\\S+\.(db|ini|html?|xml|mp3|csv|docx?|xlsx?|temp)$'}
   regsvr32: {Tool: regsvr32}
   condition: regsvr32 and file
 ---
@@ -179,10 +186,11 @@ description: An HTML application runs with all the rights of the user and outsid
 description_zh: HTA 程序拥有用户的全部权限，且不受浏览器安全机制的限制。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.005]
 logsource: {product: windows, category: command}
 detection:
-  mshta: {Command|startswith: 'mshta '}
+  mshta: {Tool: mshta}
   source:
   - Command|contains: ['vbscript:', 'javascript:', 'about:', \appdata\, \downloads\, \users\public\, \programdata\, \temp\, \desktop\, 'mshta \\\\']
   - Command|endswith: [.txt, .jpg, .png, .lnk, .pdf, .dat, -embedding]
@@ -221,13 +229,16 @@ description_zh: 这些程序通常只处理本地文件，联网说明它们在�
 level: medium
 proves: none
 tags: [attack.t1218, attack.t1105]
-logsource: {product: windows, category: network_connection}
+logsource: {product: windows, category: activity}
 detection:
   connected:
+  - EventID: 3
     Initiated: 'true'
-    Image|endswith: [\regsvr32.exe, \mshta.exe, \cmstp.exe, \msxsl.exe, \installutil.exe, \regasm.exe, \regsvcs.exe, \odbcconf.exe, \eqnedt32.exe,
+    Image|endswith: &tools [\regsvr32.exe, \mshta.exe, \cmstp.exe, \msxsl.exe, \installutil.exe, \regasm.exe, \regsvcs.exe, \odbcconf.exe,
+      \eqnedt32.exe,
       \microsoft.workflow.compiler.exe, \addinprocess32.exe, \aspnet_compiler.exe, \ieexec.exe, \finger.exe, \xwizard.exe, \addinutil.exe,
       \scrcons.exe, \infdefaultinstall.exe, \imewdbld.exe]
+  - {EventID: 5156, Application|endswith: *tools, DestPort: [80, 443, 8000, 8080, 8443]}
   directory: {DestinationPort: [53, 88, 135, 389]}
   condition: connected and not directory
 ---
@@ -242,7 +253,7 @@ routine: script
 tags: [attack.t1127.001, attack.t1218.004, attack.t1218.009]
 logsource: {product: windows, category: command}
 detection:
-  tool: {Command|startswith: ['msbuild ', 'installutil ', 'regasm ', 'regsvcs ', 'jsc ', 'ilasm ', 'addinutil ']}
+  tool: {Tool: [msbuild, installutil, regasm, regsvcs, jsc, ilasm, addinutil]}
   file:
   - Command|contains: [\appdata\local\temp\, \users\public\, \windows\temp\, \windows\tasks\, ' \\\\']
   - Command|re: '\\(programdata|downloads|desktop|appdata\\roaming)\\[^\\]+$'
@@ -279,6 +290,7 @@ description: cmstp runs the commands in an INF file, and can do so as administra
 description_zh: cmstp 会执行 INF 文件中的命令，并且可以不经提示获得管理员权限。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.003]
 logsource: {product: windows, category: command}
 detection:
@@ -293,6 +305,7 @@ description: wmic and msxsl run the scripts in a style sheet, past application c
 description_zh: wmic 和 msxsl 会执行样式表中的脚本，可绕过应用程序白名单。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1220]
 logsource: {product: windows, category: command}
 detection:
@@ -330,11 +343,12 @@ description: A CHM file can run scripts. Phishing sends such files as notices or
 description_zh: CHM 文件可以执行脚本，钓鱼攻击常把它伪装成通知或名单。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.001]
 logsource: {product: windows, category: command}
 detection:
   opened:
-  - Command|startswith: 'hh '
+  - Tool: hh
     Command|contains: [\appdata\local\temp\, \inetcache\, \users\public\, \programdata\, \wechat files\, \xwechat_files\, \wxwork\, ' -decompile ']
   - {Tool: hh, Arguments|contains: .chm, ArgumentFolder: [null, writable], ParentKind: [shell, script_host]}
   condition: opened
@@ -346,16 +360,17 @@ description: CPL and MSC files hold code. Those of Windows and of installed soft
 description_zh: CPL 和 MSC 文件可以携带代码，系统和正常软件的这类文件不会位于用户目录。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1218.002, attack.t1218.014]
 logsource: {product: windows, category: command}
 detection:
   item:
-  - {Command|startswith: 'control ', Command|contains: [.cpl, .dll]}
-  - {Command|startswith: 'rundll32 ', Command|contains: [control_rundll, 'shell32.dll,#44']}
+  - {Tool: control, Command|contains: [.cpl, .dll]}
+  - {Tool: rundll32, Command|contains: [control_rundll, 'shell32.dll,#44']}
   folder:
   - {Command|contains: [\users\, \programdata\, \temp\, \windows\tasks\, ' \\\\']}
   - {Tool: control, Arguments|re: '^[a-z]:\\.*\.(cpl|dll)$', ArgumentFolder: null}
-  console: {Command|startswith: 'mmc ', Command|contains: [\downloads\, \appdata\local\temp\, \users\public\, \wechat files\, \xwechat_files\]}
+  console: {Tool: mmc, Command|contains: [\downloads\, \appdata\local\temp\, \users\public\, \wechat files\, \xwechat_files\]}
   condition: (item and folder) or console
 ---
 name: windows-diagnostic-tool-exploit
@@ -379,6 +394,7 @@ description: The tool was called with the option that makes it start another pro
 description_zh: 调用系统程序时使用了可启动其他程序或加载 DLL 的参数，以掩盖真正的执行者并绕过限制。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1202, attack.t1218]
 logsource: {product: windows, category: command}
 detection:
@@ -393,13 +409,16 @@ detection:
       Arguments|re: '\.(inf|exe|dll)$', ParentKind: [shell, script_host]}
   - {Tool: gpscript, Arguments: [-logon, -startup], ParentKind: [shell, script_host]}
   - {Tool: runonce, Arguments: -alternateshellstartup, ParentKind: [shell, script_host]}
-  - {Tool: conhost, Command|re: '^conhost [a-z]', ParentKind: [shell, script_host]}
+  - {Tool: conhost, Command|re: '^conhost [a-z]', Arguments|re: '\\|^(calc|notepad|mshta|rundll32|regsvr32|[wc]script)', ParentKind: [shell,
+      script_host]}
   - {Tool: [sftp, scp, ssh], Command|re: 'proxycommand=(cmd|mshta|msiexec|rundll32|[a-z]:\\users)'}
   - Arguments: [--gpu-launcher, --utility-cmd-prefix, --renderer-cmd-prefix]
   shadow: {Command|startswith: 'vshadow ', Command|contains: ' -exec='}
   assistant: {Command|startswith: 'pcalua *-a '}
   from_desktop: {ParentProgram: [explorer, svchost]}
-  forfiles: {Command|re: '^forfiles .*[-/]p c:\\windows[^ ]* .*[-/]c '}
+  forfiles:
+  - {Command|re: '^forfiles .*[-/]p c:\\windows[^ ]* .*[-/]c '}
+  - {Tool: forfiles, Arguments|re: '^-c=(mshta|rundll32|regsvr32|[a-z]:\\(users|programdata|windows\\temp)\\)'}
   cleanup: {Command|re: ' [-/]c cmd /c (if \S+ )?(del|rd|rmdir) [^&|]*$'}
   condition: option or shadow or (assistant and not from_desktop) or (forfiles and not cleanup)
 ---

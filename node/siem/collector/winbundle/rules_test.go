@@ -42,7 +42,7 @@ var (
 	// These are the events outside the Security log that a rule names by their ID alone.
 	channelOfEvent = map[int]string{
 		1: "Sysmon", 2: "Sysmon", 3: "Sysmon", 6: "Sysmon", 7: "Sysmon", 8: "Sysmon", 9: "Sysmon", 10: "Sysmon", 11: "Sysmon",
-		12: "Sysmon", 13: "Sysmon", 17: "Sysmon", 18: "Sysmon", 22: "Sysmon", 23: "Sysmon", 26: "Sysmon", 30: "LDAP",
+		12: "Sysmon", 13: "Sysmon", 15: "Sysmon", 17: "Sysmon", 18: "Sysmon", 22: "Sysmon", 23: "Sysmon", 26: "Sysmon", 30: "LDAP",
 		400: "Windows PowerShell", 800: "Windows PowerShell", 4103: "Windows-PowerShell/", 4104: "Windows-PowerShell/",
 		500: "Program-Telemetry", 505: "Program-Telemetry", 541: "DNSServer/Audit", 1644: "Directory Service",
 		1006: "Defender", 1008: "Defender", 1015: "Defender", 1116: "Defender", 1118: "Defender", 1119: "Defender",
