@@ -9,7 +9,7 @@ import (
 
 // revealCmdLine undoes the disguises that cmd itself resolves before it runs a line.
 func (b *builder) revealCmdLine(line string) string {
-	line = replaceTypography(b.prepare(line))
+	line = replaceOtherTypography(b.prepare(line))
 	b.removeEscapes(line) // only to record them; the parsers need the escapes
 	return replaceSeparators(b.expandVariables(removeIdleCarets(line)))
 }

@@ -127,7 +127,19 @@ func (n *normalizer) revealLayer(text string, layer int) string {
 func truncate(text string) string { return strutil.Truncate(text, MaxBytes) }
 
 // replaceTypography replaces the dashes, quotes and spaces of Unicode, which PowerShell accepts, by those of ASCII.
-func replaceTypography(text string) string {
+func replaceTypography(text string) string { return replaceCurlyQuotes(replaceOtherTypography(text)) }
+
+var curlyQuotes = strings.NewReplacer("“", `"`, "”", `"`, "„", `"`)
+
+func replaceCurlyQuotes(text string) string {
+	if strutil.IsASCII(text) {
+		return text
+	}
+	return curlyQuotes.Replace(text)
+}
+
+// replaceOtherTypography leaves the double quotes, which neither cmd nor Windows takes for quotes.
+func replaceOtherTypography(text string) string {
 	if strutil.IsASCII(text) {
 		return text
 	}
@@ -139,8 +151,6 @@ func replaceTypography(text string) string {
 			return '-'
 		case r >= '‘' && r <= '‛':
 			return '\''
-		case r >= '“' && r <= '„':
-			return '"'
 		case unicode.IsSpace(r):
 			return ' '
 		case unicode.Is(unicode.Cf, r): // invisible

@@ -82,17 +82,25 @@ func splitJoinedWords(line string) []word {
 		}
 		w := word{text: rest[:end], raw: rest[:end], startsLine: strings.Contains(line[:len(line)-len(rest)], "\n")}
 		if end > 1 && isQuote(rest[0]) && rest[end-1] == rest[0] {
-			w.text = joinedQuoteEscapes[rest[0]].Replace(rest[1 : end-1])
+			w.text = unquoteJoined(w.raw)
 		}
 		words = append(words, w)
 		line = rest[end:]
 	}
 }
 
-// joinedQuoteEscapes holds, for each quote, how logs write it inside an argument that it encloses.
-var joinedQuoteEscapes = map[byte]*strings.Replacer{
-	'\'': strings.NewReplacer(`'\''`, `'`, `'"'"'`, `'`, `\'`, `'`),
-	'"':  quotedShellEscapes,
+// unquoteJoined returns the value of an argument that a log has quoted, as a shell or as sudo does.
+func unquoteJoined(quoted string) string {
+	text := quoted[1 : len(quoted)-1]
+	if quoted[0] == '"' {
+		return unescapeShell(text, true /* isQuoted */)
+	}
+	for _, escape := range []string{`'\''`, `'"'"'`, `\'`} {
+		if strings.Contains(text, escape) {
+			return strings.ReplaceAll(text, escape, "'")
+		}
+	}
+	return text
 }
 
 // findJoinedQuoteEnd returns the index of the quote that closes the argument with which text begins, or 0.
@@ -103,7 +111,7 @@ func findJoinedQuoteEnd(text string) int {
 			i += len(`\''`)
 		case strings.HasPrefix(text[i:], `'"'"'`):
 			i += len(`"'"'`)
-		case text[i] == '\\':
+		case text[i] == '\\' && !strings.HasPrefix(text[i+1:], `'\''`):
 			i++
 		case text[i] == text[0] && byteAt(text, i+1) <= ' ':
 			return i
@@ -187,7 +195,7 @@ func (c *command) programName() string {
 			name = actual
 		}
 	}
-	if cmdlet, ok := cmdletsByAlias[name]; ok && c.syntax == powerShellSyntax && len(name) == len(written) {
+	if cmdlet, ok := cmdletsByAlias[name]; ok && c.syntax == powerShellSyntax && len(name) == len(written) && !c.hasOptionsOfCurl(name) {
 		return cmdlet
 	}
 	if alias, ok := programAliases[name]; ok {
@@ -197,6 +205,13 @@ func (c *command) programName() string {
 		return plain
 	}
 	return name
+}
+
+// hasOptionsOfCurl reports whether curl or wget is the real program. Only older editions of PowerShell have these aliases.
+func (c *command) hasOptionsOfCurl(name string) bool {
+	return (name == "curl" || name == "wget") && slices.ContainsFunc(c.words, func(w word) bool {
+		return byteAt(w.text, 0) == '-' && (byteAt(w.text, 1) == '-' || len(w.text) == 2 && name == "curl")
+	})
 }
 
 // isGenuine reports whether the program can be trusted to be what its name says.
@@ -240,11 +255,15 @@ func (b *builder) addCommand(c command) string {
 	if nested != "" {
 		text += " " + nested
 	}
-	if b.isLoaded {
-		call.Text = b.flatten(text)
-	} else {
-		call.Text = b.flatten(removeLoadedCode(text))
+	call.Text = text
+	// The start of a process names a program without its folder, and a script's call of a system tool must look the same.
+	if !b.isPOSIX && (b.depth > 0 || c.syntax == powerShellSyntax) && isSystemTool(first.text) {
+		call.Text = baseName(first.text) + text[len(first.raw):]
 	}
+	if !b.isLoaded {
+		call.Text = removeLoadedCode(call.Text)
+	}
+	call.Text = b.flatten(call.Text)
 	call.Arguments = make([]string, 0, len(arguments))
 	for _, argument := range arguments {
 		if !argument.hasCode {
@@ -267,6 +286,10 @@ func (b *builder) addCommand(c command) string {
 	b.insertCall(min(index, len(b.script.Calls)), call)
 	b.addSavedCode(&c, &call)
 	return text + c.redirections
+}
+
+func isSystemTool(path string) bool {
+	return strings.Contains(path, `\`) && program.Describe(path).Folder == program.System && !strings.Contains(program.Name(path), ".")
 }
 
 // isAppending reports whether a command that writes files only adds to them. written are those among its arguments.
@@ -301,16 +324,21 @@ func (b *builder) readArguments(c *command, call *Call) (arguments []word, neste
 		}
 	}
 	if start := findWrappedCommand(name, c); start > 0 {
-		inner := c.withWords(c.words[start:])
-		inner.redirections = ""
-		inner.document = ""
 		b.setEnvironment(c.words[1:start])
-		return c.words[1:start], b.addNested(len(inner.words), func() string { return b.addCommand(inner) })
+		return c.words[1:start], b.addWrapped(c, c.words[start:])
 	}
 	if b.isPOSIX {
 		return b.readLinuxLauncher(name, c)
 	}
 	return b.readWindowsLauncher(name, c)
+}
+
+// addWrapped adds the command that a wrapper runs.
+func (b *builder) addWrapped(wrapper *command, words []word) string {
+	inner := wrapper.withWords(words)
+	inner.redirections = ""
+	inner.document = ""
+	return b.addNested(len(joinRaw(words)), func() string { return b.addCommand(inner) })
 }
 
 // maxConsumers limits the later elements of a pipeline that are considered for a command.

@@ -16,7 +16,7 @@ func (n *normalizer) removeEscapes(text string) string {
 		previous, next := byteAt(text, i-1), byteAt(text, i+1)
 		switch {
 		case c == '^':
-			if isLetter(previous) && isLetter(next) {
+			if isLetter(previous) && isLetter(byteAt(strings.TrimLeft(text[i:], "^"), 0)) {
 				n.found |= Caret
 			}
 		case c == '`':

@@ -1,12 +1,20 @@
 package cmdline
 
+import (
+	"slices"
+	"strings"
+)
+
 // deferredCode holds what a script only defines, and may run later.
 type deferredCode struct {
 	// functions holds a reader of the body of each function. It is nil once the function has been called.
 	functions map[string]func() string
 	// conditionalCalls holds the functions that a branch has called.
 	conditionalCalls map[string]bool
-	repeatedCalls    int
+	// callArguments are those with which the PowerShell function that is being read was called.
+	callArguments []string
+	// repeats counts how often functions and loops have been read again.
+	repeats int
 	// savedTexts holds what the script has written to files, by their names.
 	savedTexts map[string][]string
 	// data holds the strings that the script assigns or passes around, and encoded holds those that it decodes.
@@ -46,6 +54,32 @@ func (b *builder) callFunction(name string) {
 
 // functionCallCost is what a call takes from the budget, which limits the work for functions that define functions.
 const functionCallCost = 1024
+
+// maxRepeats limits how often the functions and loops of one script are read again.
+const maxRepeats = 16
+
+// mayRepeat counts further readings, and reports whether they are within the limit.
+func (b *builder) mayRepeat(count int) bool {
+	if b.repeats+count > maxRepeats {
+		return false
+	}
+	b.repeats += count
+	return true
+}
+
+// addLoop calls add for the body of a loop. Its variable stands for all of its values at once, unless they are command lines.
+func (b *builder) addLoop(variable string, add func() string) string {
+	values := b.variables[variable]
+	if len(values) < 2 || !slices.ContainsFunc(values, isCommandLine) || !b.mayRepeat(len(values)) {
+		return add()
+	}
+	texts := make([]string, len(values))
+	for i := range values {
+		b.setVariable(variable, values[i:i+1])
+		texts[i] = add()
+	}
+	return strings.Join(texts, "; ")
+}
 
 // addEvaluatedData adds the strings that may be code. If the script runs a string of unknown value, any of its data may
 // be that string.

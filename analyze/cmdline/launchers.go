@@ -88,7 +88,7 @@ func (w wrapper) findCommand(words []word) int {
 			if w.takesNextWord(text) {
 				i++
 			}
-		case byteAt(text, len(leadingWord(text))) == '=': // an environment variable
+		case byteAt(text, len(leadingWord(text))) == '=' && (!w.takesLine || i < len(words)-1): // an environment variable
 		case w.operands > 0:
 			w.operands--
 			hasVerb = hasVerb || slices.Contains(strings.Fields(w.verbs), text)
@@ -222,10 +222,18 @@ func (b *builder) readLinuxLauncher(name string, c *command) (arguments []word, 
 	}
 	if w := wrappers[name]; w.takesLine {
 		if start := w.findCommand(c.words); start > 0 && strings.ContainsAny(c.words[start].text, " \n") {
+			if name == "env" { // it splits that argument alone
+				return c.words[1:start], b.addWrapped(c, append(splitJoinedWords(c.words[start].text), c.words[start+1:]...))
+			}
 			return c.words[1:start], b.addScriptWords(c, c.words[start:])
 		}
 	}
-	// Any program may be given a shell to run, as in "docker run alpine sh -c id".
+	return b.readShellCall(name, c)
+}
+
+// readShellCall adds the script of "sh -c". Any program may be given a shell to run, as in "docker run alpine sh -c id".
+func (b *builder) readShellCall(name string, c *command) (arguments []word, nested string) {
+	arguments = c.words[1:]
 	for i := 0; i < len(arguments); i++ {
 		isShell := i == 0 && (program.KindOf(name, "") == program.Shell || c.words[0].isUnknown && shellVariables[c.words[0].text])
 		if !isShell && program.KindOf(c.words[i].text, "") != program.Shell {
@@ -252,7 +260,16 @@ func (b *builder) addScriptWords(c *command, words []word) string {
 		text = joinRaw(words)
 		if isQuote(text[0]) && strings.Contains(words[0].text, " ") {
 			text = removeEnclosingQuotes(text)
+		} else if strings.Count(text, `\ `) == len(words)-1 { // as "sudo -s" logs it
+			text = unescapeShell(text, false /* isQuoted */)
 		}
+	}
+	// The text of a substitution that has been read is no valid code. Reading it again at each level would double the work.
+	if len(keepCode(words)) > 0 {
+		if b.depth > maxLayers && !b.mayRepeat(1) {
+			return text
+		}
+		return b.addPossibleCode(posixSyntax, text)
 	}
 	output := shellOutput{consumers: c.consumers, isCaptured: c.isCaptured}
 	if len(c.outputs) > 0 {

@@ -137,7 +137,7 @@ func cleanUnixPath(text string) string {
 func (b *builder) cleanWords(words []word) []word {
 	isCloned := false
 	for i, w := range words {
-		if w.hasCode {
+		if w.hasCode || w.raw == "" {
 			continue
 		}
 		text := b.cleanPaths(w.text)

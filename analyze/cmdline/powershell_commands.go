@@ -150,9 +150,13 @@ func (b *builder) addPowerShellPipeline(tokens []token, use usage) string {
 	texts := make([]string, len(elements))
 	for i, element := range elements {
 		later := limitConsumers(consumers[min(i, len(consumers)):])
-		if isCommand(element) {
-			texts[i] = b.addPowerShellCommand(element, later, isCaptured && !use.isData)
-		} else {
+		addCommand := func() string { return b.addPowerShellCommand(element, later, isCaptured && !use.isData) }
+		switch {
+		case isCommand(element) && i == 1:
+			texts[i] = b.addLoop("_", addCommand)
+		case isCommand(element):
+			texts[i] = addCommand()
+		default:
 			texts[i] = b.addPipedExpression(element, usage{isData: use.isData, consumers: later}, i < len(elements)-1)
 		}
 	}
@@ -213,7 +217,11 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 	if name == "where-object" {
 		c.words = b.removeCompared(c.words)
 	}
-	b.callFunction(name)
+	if b.functions[name] != nil && len(c.words) > 0 {
+		b.callArguments = textsOf(c.words[1:])
+		b.callFunction(name)
+		b.callArguments = nil
+	}
 	if blockRunners[name] {
 		for _, argument := range c.words[1:] {
 			b.callFunction(strings.ToLower(argument.text))
@@ -318,6 +326,9 @@ func (b *builder) readArgument(tokens []token, use *usage) []word {
 		}
 		return words
 	}
+	if value, ok := b.lookUpMember(tokens); ok {
+		return []word{newPowerShellWord(value)}
+	}
 	hasCode := slices.ContainsFunc(tokens, func(t token) bool { return t.kind == groupToken || hasGroup(t.children) })
 	switch {
 	case hasCode && use == nil:
@@ -346,93 +357,28 @@ func (b *builder) readArgument(tokens []token, use *usage) []word {
 	return []word{newPowerShellWord(text.String())}
 }
 
+// lookUpMember returns the value of $table.key, and the program that (Get-Command name) finds.
+func (b *builder) lookUpMember(tokens []token) (string, bool) {
+	first := &tokens[0]
+	if inner := first.children; len(inner) == 2 && (inner[0].is(wordToken, "get-command") || inner[0].is(wordToken, "gcm")) {
+		return inner[1].text, len(tokens) == 1 && inner[1].children == nil
+	}
+	if len(tokens) != 2 || first.kind != variableToken || !strings.HasPrefix(tokens[1].text, ".") {
+		return "", false
+	}
+	words := b.variables[variableName(first)]
+	key := "-" + tokens[1].text[1:]
+	i := slices.IndexFunc(words, func(text string) bool { return strings.EqualFold(text, key) })
+	if i < 0 || i+1 == len(words) || !b.spend(len(words[i+1])) {
+		return "", false
+	}
+	return words[i+1], true
+}
+
 func newPowerShellWord(text string) word {
 	w := word{text: text, raw: text, isUnknown: strings.Contains(text, "$") && !isBoolean(text)}
 	if strings.ContainsAny(text, " \n") {
 		w.raw = `"` + text + `"`
 	}
 	return w
-}
-
-var powerShellValueOptions = newSet("-executionpolicy -windowstyle -version -inputformat -outputformat " +
-	"-configurationname -psconsolefile -workingdirectory -settingsfile -encodedarguments")
-
-// readPowerShellArguments adds what powershell.exe is given to run. Its results are those of readArguments.
-func (b *builder) readPowerShellArguments(c *command) (arguments []word, nested string) {
-	all := c.words[1:]
-	arguments = slices.Clone(all)
-	for i := 0; i < len(all); i++ {
-		option := spellOutParameter("powershell", all[i].text)
-		if option != "" {
-			arguments[i].text = option
-		}
-		switch {
-		case option == "-file":
-			return arguments, ""
-		case option == "-encodedcommand" && i+1 < len(all):
-			i++
-			if code := decodeCommand(all[i].text); code != "" {
-				b.found |= Encoded
-				b.addPayload(b.addNested(len(code), func() string { return b.addPowerShell(code) }))
-			}
-		case option == "-command":
-			return arguments[:i+1], b.addPowerShellWords(c, all[i+1:])
-		case powerShellValueOptions[option]:
-			i++
-		case option == "" && (!isOneOf(byteAt(all[i].text, 0), "-/") || strings.Contains(all[i].text, " ")):
-			return arguments[:i], b.addPowerShellWords(c, all[i:])
-		}
-	}
-	return arguments, ""
-}
-
-// addPowerShellWords reads the code at the end of powershell.exe's command line.
-func (b *builder) addPowerShellWords(c *command, words []word) string {
-	add := func(code string) string {
-		return b.addNested(len(code), func() string { return b.addPowerShell(code) })
-	}
-	line := joinRaw(words)
-	switch {
-	case c.syntax == powerShellSyntax && !c.isJoined:
-		return add(joinPowerShellCode(words))
-	case !strings.Contains(line, `"`), c.isJoined && line[0] != '"' && !strings.Contains(line, `\""`) && isWellFormed(line):
-		return add(line)
-	}
-	// The editions of PowerShell differ in their rules for two quotes, so both readings count if both are valid.
-	var readings []string
-	for _, q := range []quoting{modernQuoting, systemQuoting} {
-		words, _ = q.split(line)
-		readings = append(readings, joinPowerShellCode(words))
-	}
-	valid := slices.DeleteFunc(slices.Compact(slices.Clone(readings)), func(code string) bool { return !isWellFormed(code) })
-	switch {
-	case len(valid) == 0 && isWellFormed(removeOuterQuotes(line)): // its author has not escaped the quotes
-		return add(removeOuterQuotes(line))
-	case len(valid) == 0:
-		return add(readings[0])
-	case len(valid) > 1:
-		b.addPayload(add(valid[1]))
-	}
-	return add(valid[0])
-}
-
-// joinPowerShellCode joins arguments as powershell.exe does. It loses their quotes, but they are kept around a path and
-// around the plain value of a parameter, which is what the author has meant.
-func joinPowerShellCode(words []word) string {
-	words = slices.Clone(words)
-	for i, w := range words {
-		isValue := i > 0 && (isOneOf(byteAt(words[i-1].text, 0), "-/") || startsWindowsPath(w.text))
-		isPlain := w.raw == `"`+w.text+`"` && !strings.ContainsAny(w.text, "\"';|\n")
-		if !w.hasCode && (!isValue || !isPlain) {
-			words[i].raw = w.text
-		}
-	}
-	return joinRaw(words)
-}
-
-// isWellFormed reports whether all brackets, strings and comments of a script are closed.
-func isWellFormed(code string) bool {
-	l := newLexer(&normalizer{}, code)
-	l.readTokens("")
-	return !l.isFaulty && !l.isCut
 }

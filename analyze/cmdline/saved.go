@@ -137,3 +137,23 @@ func (b *builder) addSavedCode(c *command, call *Call) {
 		}
 	}
 }
+
+var (
+	sedInsertion = lazyregexp.New(`(?s)^(?:\$|\d+|/[^/]*/) ?[ai]\\?\s*(.+)`)
+	sedDeletion  = lazyregexp.New(`^/(?:[^/\\]|\\.)+/d$`)
+)
+
+// readSedEdits saves the lines that sed adds to a file. It returns the arguments, in which a pattern of deleted lines has
+// no text.
+func (b *builder) readSedEdits(c *command) []word {
+	arguments := slices.Clone(c.words[1:])
+	file := arguments[len(arguments)-1].text
+	for i, w := range arguments[:len(arguments)-1] {
+		if match := sedInsertion.FindStringSubmatch(w.text); match != nil {
+			b.saveText(file, match[1], c.syntax)
+		} else if sedDeletion.MatchString(w.text) && !w.hasCode {
+			arguments[i].raw = ""
+		}
+	}
+	return arguments
+}

@@ -162,6 +162,7 @@ type builder struct {
 }
 
 type callKey struct {
+	argumentCount                                     int
 	text, context                                     string
 	isLoaded, isConditional, isScheduled, isAppending bool
 }
@@ -312,7 +313,7 @@ func (b *builder) insertCall(index int, call Call) {
 func (c *Call) key() callKey {
 	context := slices.Concat(c.Patterns, c.Writes, c.Inputs, c.PipedTo)
 	return callKey{
-		text: c.Text, context: strings.Join(context, "\x00"),
+		argumentCount: len(c.Arguments), text: c.Text, context: strings.Join(context, "\x00"),
 		isLoaded: c.IsLoaded, isConditional: c.IsConditional, isScheduled: c.IsScheduled, isAppending: c.IsAppending,
 	}
 }
@@ -335,6 +336,8 @@ func (b *builder) finish(source, text string) Script {
 	return b.script
 }
 
+var leadingKeywords = newSet("if then elif else do while until !")
+
 // addUnparsed reads a text without regard to its syntax, so that a fault in the syntax hides nothing. Whatever follows a
 // separator or a quote counts as a call.
 func (b *builder) addUnparsed(source string) string {
@@ -353,6 +356,9 @@ func (b *builder) addUnparsed(source string) string {
 	for _, separators := range []string{";|&(){}\n", ";|&(){}\n`#\"'"} {
 		for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 			c.words = splitJoinedWords(piece)
+			for len(c.words) > 0 && leadingKeywords[c.words[0].text] {
+				c.words = c.words[1:]
+			}
 			b.addCommand(c)
 		}
 	}

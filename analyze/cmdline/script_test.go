@@ -144,6 +144,11 @@ func FuzzParse(f *testing.F) {
 	for _, c := range scriptTests {
 		f.Add(c.text)
 	}
+	for _, c := range formTests {
+		for _, text := range slices.Concat(c.runs, c.mentions) {
+			f.Add(text)
+		}
+	}
 	f.Fuzz(func(t *testing.T, text string) {
 		for _, s := range []Script{
 			ParseShell(text), ParseLinuxLine("", text), ParseLinuxProcess("/bin/sh", strings.Split(text, "\x00")),
@@ -153,6 +158,7 @@ func FuzzParse(f *testing.F) {
 			if len(s.Calls) > maxCalls || len(s.Text) > 4*MaxBytes {
 				t.Errorf("%d calls and %d bytes", len(s.Calls), len(s.Text))
 			}
+			s.ResolvePaths("/a")
 			for i := range s.Calls {
 				s.Calls[i].AppendTerms(nil)
 			}

@@ -103,7 +103,8 @@ func newBashGrammar() grammar {
 	g.arguments = []string{"a", `$'a\tb'`, `$'\''`, "a{b,c}d", `$"a b"`}
 	g.forms = []string{
 		"bash <<< SINGLE", "source <(printf %s SINGLE)", "if [[ a == a ]]; then CODE; fi", "if ((2 > 1)); then CODE; fi",
-		"function fN { CODE; }; fN", `vN=':;'; vN+=SINGLE; eval "$vN"`, `vN=(bash -c SINGLE); "${vN[@]}"`, ": $((1 $( CODE\n)))",
+		"function fN { CODE; }; fN", `vN=':;'; vN+=SINGLE; eval "$vN"`, `vN=(bash -c SINGLE); "${vN[@]}"`,
+		": $((1 + $( CODE\necho 1)))",
 	}
 	return g
 }

@@ -38,9 +38,7 @@ func (b *builder) readWindowsLauncher(name string, c *command) (arguments []word
 		}
 	case "start", "call":
 		start := findStartedCommand(name, arguments)
-		inner := c.withWords(splitWindowsLine(joinRaw(arguments[start:])))
-		inner.redirections = ""
-		return arguments[:start], b.addNested(len(arguments), func() string { return b.addCommand(inner) })
+		return arguments[:start], b.addWrapped(c, splitWindowsLine(joinRaw(arguments[start:])))
 	case "start-process":
 		b.addEmbeddedLine(joinStartedLine(arguments))
 	case "new-scheduledtaskaction":
@@ -51,8 +49,9 @@ func (b *builder) readWindowsLauncher(name string, c *command) (arguments []word
 			b.addEmbeddedLine(arguments[i-1].raw + " " + arguments[i+1].text)
 		} else if i > 0 {
 			b.addEmbeddedLine(arguments[i-1].raw + " " + joinRaw(arguments[i+1:]))
+		} else {
+			b.addEmbeddedCommands(name, arguments)
 		}
-		b.addEmbeddedCommands(name, arguments)
 	case "mshta", "rundll32":
 		b.addScriptHostCommands(arguments)
 		b.addEmbeddedCommands(name, arguments)
@@ -90,7 +89,10 @@ func (b *builder) addEmbeddedCommands(name string, arguments []word) {
 		if argument.hasCode || isValue {
 			continue
 		}
-		if inner := program.Name(text); inner == "cmd" || inner == "powershell" || inner == "pwsh" {
+		if line, _, hasFolder := strings.Cut(argument.raw, `","`); name == "wmic" && hasFolder {
+			text = strings.TrimPrefix(line, `"`)
+		}
+		if inner := program.Name(text); (inner == "cmd" || inner == "powershell" || inner == "pwsh") && !isCommandLine(text) {
 			if i+1 < len(arguments) {
 				b.addEmbeddedLine(joinRaw(arguments[i:]))
 			}
@@ -105,18 +107,23 @@ func (b *builder) addEmbeddedCommands(name string, arguments []word) {
 		case name == "wmic" && i > 0 && strings.EqualFold(arguments[i-1].text, "create"):
 			b.addEmbeddedLine(strings.Trim(joinRaw(arguments[i:]), "'"))
 			return
-		case name != "schtasks" && name != "wmic" && isLetter(byteAt(text, 0)) && i < maxLauncherWords:
+		case name != "schtasks" && name != "wmic" && isProgramOperand(text) && i < maxLauncherWords:
 			b.addEmbeddedLine(joinRaw(arguments[i:]))
 			return
 		}
 	}
 }
 
+// isProgramOperand reports whether a launcher's argument may be a program. Options, hosts, numbers and times are not.
+func isProgramOperand(text string) bool {
+	return !isOneOf(byteAt(text, 0), `-/\@`) && strings.Trim(text, "0123456789:") != "" && !isNumber(text)
+}
+
 // isCommandLine reports whether an argument is a program with arguments, and not only a path with spaces or an option.
 func isCommandLine(text string) bool {
 	isPath := startsWindowsPath(text) && windowsPathLength(text) == len(text) && strings.HasSuffix(text, ".exe")
 	first, _, hasSpace := strings.Cut(text, " ")
-	return hasSpace && !isPath && !isOneOf(text[0], "-/") && !strings.ContainsAny(first, "='")
+	return hasSpace && !isPath && !isOneOf(text[0], "-/") && !strings.Contains(first, "=") && (text[0] != '\'' || strings.Count(text, "'") > 1)
 }
 
 // maxLauncherWords limits the arguments of a launcher that may stand before its command.
@@ -177,6 +184,8 @@ func joinStartedLine(arguments []word) string {
 		case slices.Contains(parametersByCmdlet["start-process"], strings.TrimPrefix(option, "-")) && option[0] == '-':
 		case len(parts) == 0 && (i == 0 || !strings.EqualFold(arguments[i-1].raw, "-argumentlist")):
 			parts = append(parts, w.raw)
+		case i > 1 && len(parts) == 1 && arguments[i-2].raw == "-argumentlist":
+			parts = slices.Insert(parts, 0, w.raw)
 		default:
 			parts = append(parts, w.text)
 		}

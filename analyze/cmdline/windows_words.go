@@ -73,6 +73,9 @@ func (q quoting) readWord(line string) (w word, inQuotes bool) {
 
 // splitWindowsArguments splits the arguments of a program as that program does.
 func splitWindowsArguments(name, line string) []word {
+	if name != "cmd" && !strings.Contains(line, `"`) {
+		line = replaceCurlyQuotes(line) // it was pasted from a document
+	}
 	// wmic knows the escape only in the command line that it is given to run.
 	isPlain := cmdBuiltins[name] || plainQuotingPrograms[name] && (name != "wmic" || strings.Count(line, `\"`) < 2)
 	if !isPlain {
@@ -108,6 +111,10 @@ func splitWindowsLine(line string) []word {
 	line = trimLeadingSpace(line)
 	if line == "" {
 		return nil
+	}
+	// schtasks takes single quotes for double ones.
+	if line[0] == '\'' && startsWindowsPath(line[1:]) {
+		line = strings.Replace(line, "'", `"`, 2)
 	}
 	first, _ := plainQuoting.readWord(line)
 	// cmd needs no space after its own name and its built-in commands, as in "cmd/c" and "echo.text".
