@@ -45,7 +45,9 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 	}
 	isRemote := s.origin == program.RemoteExecution && !isLoaded
 	isDisguised := s.activity.Disguises&(cmdline.Encoded|cmdline.Caret|cmdline.Renamed) != 0
-	f.IsRoutine = !isRemote && !isDisguised && s.isAmong(f.Rule.Routine)
+	// A module acts on what its caller names, in a branch that is seldom taken. Such a finding still adds up.
+	isParameterized := isLoaded && !f.isLikelyRun && f.Rule.Routine&rule.RoutineInScript != 0 && strings.Contains(s.activity.Command, " $")
+	f.IsRoutine = !isRemote && !isDisguised && (isParameterized || s.isAmong(f.Rule.Routine))
 	// A worm also runs code from the web on many hosts.
 	isLoader := f.Rule.Routine&rule.RoutineFromVendor != 0 && !f.IsRoutine && (isRemote || !s.fetchesOnlyFrom(webAddress.isInside))
 	if s.origin == program.Management || !isLoader {

@@ -24,9 +24,9 @@ detection:
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   # Until setup names the machine, it has the name that Microsoft's image was built with.
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
-  # Whatever its name, a machine that is being set up has logged little, and clearing the log raises an alert.
+  # Whatever its name, a machine that is being set up has logged under 3000 events, and clearing the log raises an alert.
   new_machine: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], MemberSid|endswith: ['-1000',
-      '-1001', '-1002'], EventRecordID|gte: 10, EventRecordID|lte: 3000}
+      '-1001', '-1002'], EventRecordID|re: '^([1-9]\d\d?|[12]\d{3})$'}
   condition: (joined and not domain_join and not setup and not image and not new_machine and not policy) or (command and not repeated_by_net1)
 ---
 name: windows-access-group
@@ -48,9 +48,9 @@ detection:
     MemberSid|endswith: ['-1000', '-1001']}
   policy: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, MemberSid|re: '-(1[1-9]\d\d|[2-9]\d{3}|\d{5,})$'}
   image: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
-  # Whatever its name, a machine that is being set up has logged little, and clearing the log raises an alert.
+  # Whatever its name, a machine that is being set up has logged under 3000 events, and clearing the log raises an alert.
   new_machine: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], MemberSid|endswith: ['-1000',
-      '-1001', '-1002'], EventRecordID|gte: 10, EventRecordID|lte: 3000}
+      '-1001', '-1002'], EventRecordID|re: '^([1-9]\d\d?|[12]\d{3})$'}
   condition: joined or setup or image or policy or new_machine
 ---
 name: windows-hidden-account
@@ -69,6 +69,7 @@ detection:
   - {Key|contains: \sam\domains\account\users\names\, Key|endswith: [$, $\(default)]}
   - {Tool: net, Arguments|all: [user, '-ad*'], Command|re: ' user (/\S+ )*\S+\$( |$)'}
   - {Tool: new-localuser, Command|re: '(new-localuser|-name) \S+\$( |$)'}
+  - {EventID: 4720, TargetUserName: ['anonymous*logon', 'system ', 'administrator ']}
   renamed: {EventID: 4781, NewTargetUserName|endswith: $}
   computer: {OldTargetUserName|endswith: $}
   unlisted: {Key|contains: \winlogon\specialaccounts\userlist\, Value: '0'}
@@ -159,7 +160,7 @@ detection:
   - TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*, 'MSSQLSERVER??', __vmware_user__]
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
   new_machine: {SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001', '-1002'],
-      EventRecordID|gte: 10, EventRecordID|lte: 3000}
+      EventRecordID|re: '^([1-9]\d\d?|[12]\d{3})$'}
   condition: made and not setup and not image and not new_machine and not shipped
 ---
 name: windows-step-account-made

@@ -33,6 +33,7 @@ detection:
   - {Arguments|all: [tunnel, --accept-server-license-terms]}
   - {Arguments|all: [tunnel, run, --token]}
   - {Tool: [3proxy, frps, wstunnel, rathole, iodine, pingtunnel, neoreg, suo5]}
+  - {Tool: nc, Arguments|re: '^(-[knvu]*l[knvup]*|--listen)$'}
   ssh:
   - {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
   - {Tool: [ssh, plink], Arguments|all: [-n], Arguments|re: '^-d=(\S+:)?\d+$'}
@@ -63,11 +64,12 @@ description_zh: Tor 会隐藏流量去向，恶意程序用它连接控制端，
 level: medium
 proves: none
 tags: [attack.t1090.003]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
   started:
-  - {Program: [tor, obfs4proxy, lyrebird]}
-  - {ProgramPath|contains: \tor browser\}
+  - {Activity: process_creation, Program: &tools [tor, obfs4proxy, lyrebird]}
+  - {Tool: *tools}
+  - {Activity: process_creation, ProgramPath|contains: \tor browser\}
   - {Tool: [curl, wget], Arguments|re: '\.onion([:/]|$)'}
   condition: started
 ---
@@ -280,6 +282,8 @@ detection:
   - {Tool: wget, Arguments: [--post-file, --body-file]}
   - {Tool: [invoke-webrequest, invoke-restmethod], Arguments|all: [-method=post, -body], Tools: get-content, CommandSource: process}
   - {Tool: datasvcutil, Arguments: -uri}
+  - {Tool: [curl, invoke-webrequest, invoke-restmethod], Arguments: [-d, -body], Tools: [whoami, systeminfo, tasklist, netstat, nltest],
+      CommandSource: process}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
   in_pings: {Command|contains|all: [networkinformation.ping, get-content, ' -readcount ', .send(]}

@@ -73,7 +73,9 @@ detection:
   read_only: {GrantedAccess: '0x1010'}
   # Anybody can name a folder after a vendor in these places.
   dropped: {ProgramFolder: [shared, user_temp, windows_temp, downloads, desktop, received]}
-  condition: opened and (carrier or powershell or (injected and read_only) or ((dropped or not installed) and (injected or not listing)))
+  # Only an agent in a protected folder has this origin. It unpacks its diagnostic tools into a temporary folder.
+  managed: {Origin: management, ProgramFolder: [user_temp, windows_temp]}
+  condition: opened and (carrier or powershell or (injected and read_only) or ((dropped or not installed) and (injected or not (listing or managed))))
 ---
 name: windows-lsass-injection
 title: Code was injected into LSASS
@@ -119,6 +121,8 @@ detection:
   - {Tool: [adplus, cdb, ntsd, dump64, dotnet-dump, avdump, processdump], Arguments: [-hang, collect, --dump_file, '.dump*', '*.dmp']}
   - {Tool: [livekd, livekd64], Arguments: [-o, -m, -ml]}
   - {Tool: procdump, ArgumentFolder: shared}
+  - {Tool: dtrace, Arguments|contains: lkd(}
+  - {Tool: werfaultsecure, Arguments|all: [-pid, -encfile], ParentKind: [shell, script_host]}
   condition: dump
 ---
 name: windows-lsa-package
@@ -220,6 +224,7 @@ detection:
   - {Tool: [certutil, get-content, type, 7z, rar, makecab, expand], Arguments|re: '\\config\\(regback\\)?(sam|security)$'}
   - {Tool: reg, Arguments: query, Arguments|re: '^(hklm|hkey_local_machine)\\(sam\\sam|security\\(policy\\secrets|cache))'}
   - {Tool: mklink, Arguments|re: '\\system32\\config(\\(sam|security))?$'}
+  - {Tool: reg, Arguments: save, Arguments|re: '^(hklm|hkey_local_machine)\\system$', Arguments|endswith: [.save, .hive]}
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
   - Path|re: '\\(temp|public|desktop|downloads|programdata)\\sam([-_]20[\d-]+)?$'
@@ -430,6 +435,7 @@ detection:
   - Command|contains: [\key4.db, \key3.db, \logins.json, \signons.sqlite, get-chromedump, get-foxdump, get-chromecreds, password_value from logins]
   - Command|contains|all: [--remote-debugging-port, --headless, \user data]
   - {Tool: [copy, xcopy, robocopy, copy-item, esentutl], Arguments|endswith: [\cookies.sqlite, \user data\local state, \web data, \webcachev01.dat]}
+  - {Tool|startswith: sqlite, Arguments|endswith: [cookies.sqlite, cookies, login data, web data]}
   cleanup:
   - {Tool: [del, erase, rd, rmdir, remove-item]}
   - {Tool: [get-childitem, get-item, join-path], PipedTo: [null, remove-item], Tools: remove-item}
@@ -541,7 +547,7 @@ detection:
   - Tool: [type, more, findstr, get-content, select-string]
     Arguments|re: '(\\unattend(ed)?\.xml|\\sysprep\.(inf|xml)|consolehost_history\.txt)$'
   - Tool: [get-unattendedinstallfile, get-registryautologon, get-sitelistpassword]
-  - {Tool: trufflehog, Arguments: filesystem}
+  - {Tool: [trufflehog, gitleaks], Arguments: [filesystem, dir]}
   - {Command|re: '\bdescription -(like|match)', SearchPattern|re: *secret}
   - Command|re: '\bdescription -(like|match) \*?(pass|pwd|密码|口令)'
   - {Tool: [dir, where, get-childitem], Arguments|endswith: '\*.kdbx'}

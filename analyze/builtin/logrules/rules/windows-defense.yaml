@@ -209,7 +209,9 @@ detection:
   own_log: {Provider_Name: Microsoft-Windows-Windows Defender}
   reported:
   - EventID: [5001, 5010, 5012]
-  - {EventID: 5007, New Value|contains: &settings [\Exclusions\, TamperProtection = 0x0, TamperProtection = 0x4, DisableBehaviorMonitoring = 0x1]}
+  - {EventID: 5007, New Value|contains: &settings [\Exclusions\, TamperProtection = 0x0, TamperProtection = 0x4, Monitoring = 0x1,
+      DisableIOAVProtection = 0x1, DisableScriptScanning = 0x1, DisableBlockAtFirstSeen = 0x1, EnableControlledFolderAccess = 0x0,
+      \AllowedApplications\]}
   - {EventID: 5007, NewValue|contains: *settings}
   condition: (((defender and setting) or other or removed) and not managed) or (command and not installed) or (own_log and reported)
 ---
@@ -470,7 +472,10 @@ proves: none
 tags: [attack.t1562.001, attack.t1204.002]
 logsource: {product: windows, service: windefend}
 detection:
-  blocked: [{EventID: [1121, 1126, 1127]}, {EventID: 5013, ChangedType: Blocked}]
+  blocked:
+  - {EventID: [1121, 1126, 1127]}
+  - {EventID: 5013, ChangedType: Blocked}
+  - {EventID: 5013, Changed Type: Blocked}
   # The rule that guards LSASS also stops many ordinary programs that list processes.
   routine: {ID: 9E6C4E1F-7D60-472F-BA1A-A39EF669E4B2}
   condition: blocked and not routine

@@ -88,7 +88,7 @@ proves: intrusion victim:suspicious
 tags: [attack.t1204.004]
 logsource: {product: windows, category: registry_write}
 detection:
-  dialog: {Key|contains: \explorer\runmru\}
+  dialog: {Key|contains: [\explorer\runmru\, \explorer\typedpaths\]}
   program: {Value|contains: [powershell, pwsh, mshta, 'curl ', msiexec, certutil, 'cmd /c', 'cmd.exe /c']}
   remote: {Value|contains: ['http:', 'https:', ' -enc', ' -w h', ' -w 1', 'iex ', 'iex(', '|iex']}
   condition: dialog and program and remote
@@ -406,7 +406,8 @@ detection:
       hashcat, 'edrsilencer*', 'edr-freeze*', 'edrfreeze*', edrsandblast, backstab, sysmonquiet, sysmoneop, defendercontrol, defendnot, 'akagi*',
       'printspoofer*', coercedpotato, printnotifypotato, runascs, selectmyparent, hivenightmare, nopac, azurehound, bloodhound, bloodyad, 'pchunter*',
       'ligolo*', revsocks, 'dnscat*', 'meterpreter*', metsvc, msfvenom, cobaltstrike, grunthttp, gruntstager, goldenpac, ticketer, lookupsid,
-      samrdump, chromepass, iepv, passwordfox, bulletspassview, credentialsfileview, nlbrute]
+      samrdump, chromepass, iepv, passwordfox, bulletspassview, credentialsfileview, nlbrute, crassus, ditsnap, memprocfs, nimgrab, dns2tcpc,
+      psattack, nofilter, sharpsploit, sharpcloud, sharpgpo, sharpspray]
   - OriginalProgram: *tools
   - Tool: *tools
   function:
@@ -418,7 +419,7 @@ detection:
       do-exfiltration, install-ssp, install-servicebinary, write-servicebinary, write-useraddmsi, find-pathdllhijack, find-processdllhijack,
       find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-unquotedservice, get-serviceunquoted, get-foresttrust,
       get-netforesttrust, get-domainforeignuser, set-domainuserpassword, set-macattribute, set-masterbootrecord, enable-duplicatetoken,
-      new-elevatedpersistenceoption, new-userpersistenceoption, copy-vss]
+      new-elevatedpersistenceoption, new-userpersistenceoption, copy-vss, 'export-aadint*', 'invoke-aadint*', 'new-aadint*']
   script:
   - {Tool: [import-module, powershell, invoke-webrequest, curl],
       Arguments|re: &scripts '(^|[\\/])(powerview|powerup(sql)?|powersploit|powermad|powercat|nishang|sharphound|privesccheck|mailsniper|winpwn|inveigh)\.ps[dm]?1$'}
@@ -426,4 +427,7 @@ detection:
   - {Activity: file_write, Path|re: *scripts}
   file: {Activity: file_write, Path|endswith: [\mimikatz.exe, \mimikatz.log, \rubeus.exe, \lazagne.exe, \sharphound.exe, \fgdump.exe, \fgexec.exe,
       \pwdump.exe, \cachedump.exe, \wce_ccache, \wce_krbtkts, .pwdump]}
-  condition: named or function or script or file
+  workstation: [{EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER]}, {EventID: 4776, Workstation: *clients},
+      {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}]
+  service: {Service: [krbscm, btobto, metsvc, uacbypassedservice]}
+  condition: named or function or script or file or workstation or service

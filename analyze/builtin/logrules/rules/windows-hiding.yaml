@@ -36,7 +36,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   tool:
     OriginalProgram: [cmd, powershell, wscript, cscript, mshta, rundll32, regsvr32, certutil, bitsadmin, wmic, msbuild, installutil, regasm, cmstp, msiexec,
-      schtasks, sctasks, net, net1, netsh, reg, whoami, wevtutil, vssadmin, msdt, msxsl, ftp]
+      schtasks, sctasks, net, net1, netsh, reg, whoami, wevtutil, vssadmin, msdt, msxsl, ftp, conhost, powershell_ise, wermgr]
     Disguises: renamed
   condition: tool
 ---
@@ -88,6 +88,7 @@ detection:
   - {Activity: file_write, Path|contains: "\u202E"}
   - {ProgramPath|contains: "\u202E"}
   - {Activity: process_creation, ParentProgram: explorer, CommandLine|contains: "\u202E"}
+  - {Activity: command, Arguments|contains: "\u202E"}
   condition: reversed
 ---
 name: windows-stray-program-transaction
@@ -321,9 +322,11 @@ tags: [attack.t1574.001, attack.t1036.005]
 logsource: {product: windows, category: process_creation}
 detection:
   copy:
-    Product|contains: 'Windows* Operating System'
+  - Product|contains: 'Windows* Operating System'
     Company: Microsoft Corporation
     Image|contains: [\Users\Public\, \AppData\Roaming\, ':\ProgramData\', \Windows\Tasks\, \PerfLogs\]
+  - {Program: [calc, xwizard, wermgr, wsmprovhost, dism, sethc, utilman, fodhelper, odbcconf, msdt, mobsync, presentationhost, certutil],
+      ProgramFolder: writable}
   shipped: {Image|contains: [\ProgramData\Microsoft\Windows Defender, \Package Cache\, \DismHost.exe, \devcon, \dpinst]}
   condition: copy and not shipped
 ---

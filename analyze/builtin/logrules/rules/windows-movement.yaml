@@ -76,7 +76,7 @@ detection:
   - PipeName|re: &console '-\d+-(stdin|stdout|stderr)$'
   - {ShareName|endswith: \IPC$, RelativeTargetName|re: *console}
   own_name: [{Program: psexesvc}, {PipeName|startswith: \psexesvc-}, {RelativeTargetName|startswith: psexesvc-}]
-  system_shell: {Activity: process_creation, Tool: psexec, Arguments|all: [-s], Arguments|re: '^(cmd|powershell)(\.exe)?$'}
+  system_shell: {CommandSource: process, Tool: psexec, Arguments|all: [-s], Arguments|re: '^(cmd|powershell)(\.exe)?$'}
   condition: system_shell or (child and powerful and not console_host) or clone or (psexec and not own_name)
 ---
 name: windows-service-random-program
@@ -164,9 +164,10 @@ level: medium
 proves: none
 routine: script
 tags: [attack.t1570, attack.t1021.002]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
-  copied: {Tools: [copy, xcopy, robocopy, copy-item, move], CommandLine|re|i: '\.(exe|dll|bat|ps1|vbs)\b.{0,40}\\\\[^\\ ]+\\(admin|[c-e])\$'}
+  copied: {Tool: [copy, xcopy, robocopy, copy-item, move], Arguments|endswith: [.exe, .dll, .bat, .ps1, .vbs],
+      Command|re: '^\S+ .+ \\\\[^\\ ]+\\(admin|[c-e])\$'}
   condition: copied
 ---
 name: windows-admin-share-mounted

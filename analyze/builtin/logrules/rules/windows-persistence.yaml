@@ -92,7 +92,7 @@ detection:
   setting: {Path|endswith: \desktop.ini}
   copied: [{Activity: command, Path|contains: \programs\startup}, {Command|re: 'createshortcut\(.{0,200}\\programs\\startup'}]
   moved: {Key|endswith: [shell folders\startup, shell folders\common startup], Value|contains: \}
-  standard: {Value|endswith: [\programs\startup, \启动]}
+  standard: {Value|endswith: [\start menu\programs\startup, \程序\启动]}
   condition: (folder and code and not remote and not setting) or copied or (moved and not standard)
 ---
 name: windows-winlogon-changed
@@ -235,7 +235,7 @@ routine: script
 tags: [attack.t1546.011]
 logsource: {product: windows, category: activity}
 detection:
-  command: {Activity: process_creation, Program: sdbinst, Command|contains: .sdb}
+  command: {Tool: sdbinst, Command|contains: .sdb}
   registered: {Key|contains: [\appcompatflags\custom\, \appcompatflags\installedsdb\\*\databasepath]}
   file: {Activity: file_write, Path|contains: \windows\apppatch\custom, Path|endswith: .sdb}
   installer: [{ParentProgram: msiexec}, {Program: [msiexec, tiworker, setuphost], ProgramFolder: protected}, {Command|contains: [' -u ', ' /u ', \program files]}]
@@ -439,6 +439,7 @@ detection:
   script:
   - {Path|contains: \system32\grouppolicy\, Path|endswith: [scripts.ini, .bat, .cmd, .ps1, .vbs, .exe]}
   - Path|endswith: [':\windows\setup\scripts\errorhandler.cmd', ':\windows\setup\scripts\setupcomplete.cmd']
+  - Path|endswith: ':\windows\system32\wpbbin.exe'
   writer: [{Program: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, share, w3wp, sqlservr]}, {ProgramPath|contains: [\users\, \windows\temp\]}]
   condition: script and writer
 ---

@@ -22,7 +22,7 @@ detection:
     - '\b(iex|invoke-expression)\b.{0,120}(download(string|data)|\bcurl\b|invoke-(webrequest|restmethod)|resolve-dnsname|\.responsetext)'
     - '(download(string|data)|\bcurl |invoke-(webrequest|restmethod)).{0,300}[|;] ?(iex|invoke-expression)\b'
     - '(::load|scriptblock\]::create)\(.{0,80}(download(string|data)|invoke-(webrequest|restmethod))'
-  - Command|re: '(downloadstring\(|\.load\(http).{0,200}\b(iex|invoke-expression)( \$\w+)?( ?[;}]|$)'
+  - Command|re: '(downloadstring\(|\.load\(http).{0,200}\b(iex|invoke-expression)( ?\(?\$| ?[;}]|$)'
   - {Command|re: '\b(iex|invoke-expression) ?\(.{0,20}nslookup '}
   condition: fetch and run
 ---
@@ -259,7 +259,7 @@ detection:
   agent:
   - ParentImage|contains: [':\Program Files', \Windows\CCM\, \WindowsAzure\, \AppData\Local\Programs\]
   - {Command|contains: [ansible, schemas.microsoft.com], Origin: [remote_execution, management]}
-  # Programs that encode their commands spell the option out, and switch the profile off.
+  # Programs that encode their commands spell the option out.
   typed: {CommandLine|re|i: '^\S+ +[-/](e|ec|en|enco|encod) ', ParentKind: [shell, script_host]}
   condition: encoded and (action or typed) and not agent
 ---

