@@ -215,6 +215,23 @@ func TestEveryWayToWriteAFileGivesOnePath(t *testing.T) {
 	}
 }
 
+func TestEveryWayToSetAValueGivesOneKey(t *testing.T) {
+	want := []string{`registry_write¦hkcu\a\b\c¦d`}
+	for _, script := range []string{
+		`New-Item HKCU:\a\b -Force | New-ItemProperty -Name c -Value d`,
+		`cd HKCU:\a; Set-ItemProperty .\b c d`,
+		`Set-Location HKCU:\a\b; Set-ItemProperty . c d`,
+		`$k = [Microsoft.Win32.Registry]::CurrentUser.OpenSubKey('a\b', $true); $k.SetValue('c', 'd')`,
+		`$shell.RegWrite('HKCU\a\b\c', 'd')`,
+		`sp (Join-Path HKCU:\a b) c d`,
+	} {
+		list := LookupWindowsSource("powershell", 4104).Append(nil, newEvent("ScriptBlockText="+script), RegistryWrite)
+		if got := describe(list, "Key Value"); !slices.Equal(got, want) {
+			t.Errorf("%s: got %q, want %q", script, got, want)
+		}
+	}
+}
+
 func TestHarmlessEffectsDoNotHideALaterOne(t *testing.T) {
 	const writes = 3000
 	var script strings.Builder

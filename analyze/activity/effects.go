@@ -138,7 +138,7 @@ func (d *deriver) readNewServiceCall(arguments []string) {
 
 func (d *deriver) readItemPropertyCall(arguments []string) {
 	values := cmdline.BindParameters(arguments, "path", "name", "value")
-	if key, ok := normalizeKey(values[0] + `\` + values[1]); ok && values[1] != "" {
+	if key, ok := normalizeKey(nameDefaultValue(values[0] + `\` + values[1])); ok && values[1]+values[2] != "" {
 		d.addRegistryWrite(key, formatDecimal(values[2]))
 	}
 }

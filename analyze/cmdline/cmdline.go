@@ -2,7 +2,8 @@
 // run, in one spelling.
 //
 // The result is a [Script]. It has the calls of programs, and the text without disguises. Comments, printed text and
-// search patterns are only mentions, and are left out. Code in a function or a branch is marked as loaded.
+// search patterns are only mentions, and are left out. Code in a function, or in a branch that may not be taken, is marked
+// as loaded.
 //
 // Nothing is run: only literals, and variables with a known value, are evaluated. The result is for matching and is not
 // a valid command. Work and output are bounded for every input. All functions are safe for concurrent use.

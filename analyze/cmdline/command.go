@@ -283,6 +283,8 @@ func (b *builder) addCommand(c command) string {
 		call.PipedTo = append(call.PipedTo, consumer.programName())
 		call.IsOutputRun = call.IsOutputRun || consumer.runsInput()
 	}
+	b.completeKeyPath(&call)
+	b.folder = call.changeFolder(b.folder)
 	b.insertCall(min(index, len(b.script.Calls)), call)
 	b.addSavedCode(&c, &call)
 	return text + c.redirections

@@ -133,11 +133,8 @@ func (b *builder) evaluatePowerShell(tokens []token) truth {
 		return -b.evaluatePowerShell(tokens[1:])
 	case first.is(wordToken, "test-path"):
 		return existsOnWindows(BindParameters(textsOf(b.readPowerShellCommand(tokens[1:], nil).words), "path")[0])
-	case len(tokens) == 3:
-		if right, ok := b.findConstant(&tokens[2]); ok && isKnown {
-			return compareConstants(left, strings.ToLower(tokens[1].text), right)
-		}
 	case len(tokens) > 1:
+		return b.evaluateComparison(tokens)
 	case first.kind == groupToken:
 		return b.evaluatePowerShell(first.children)
 	case isKnown:
@@ -147,6 +144,33 @@ func (b *builder) evaluatePowerShell(tokens []token) truth {
 		return alwaysIf(isEnvironment && isDefinedOnWindows(name) == always || name == "pid" || name == "psversiontable")
 	}
 	return maybe
+}
+
+// lowerBounds holds the least values that some expressions have on any host.
+var lowerBounds = map[string]string{"get-date.year": "2021", "$psversiontable.psversion.major": "2", "$pid": "1"}
+
+func (b *builder) evaluateComparison(tokens []token) truth {
+	at := len(tokens) - 2
+	operator := strings.ToLower(tokens[at].text)
+	left, isLeftKnown := b.findConstant(&tokens[0])
+	right, isRightKnown := b.findConstant(&tokens[at+1])
+	switch {
+	case at == 1 && isLeftKnown && isRightKnown:
+		return compareConstants(left, operator, right)
+	case at == 1 && operator == "-ne" && (isLeftKnown && left == "" || isRightKnown && right == ""):
+		return max(b.evaluatePowerShell(tokens[:1]), b.evaluatePowerShell(tokens[2:]), maybe)
+	case !isNumber(right) || operator != "-gt" && operator != "-ge":
+		return maybe
+	}
+	var expression strings.Builder
+	for _, t := range tokens[:at] {
+		if len(t.children) == 1 {
+			t = t.children[0]
+		}
+		expression.WriteString(strings.ToLower(t.text))
+	}
+	bound, ok := lowerBounds[expression.String()]
+	return alwaysIf(ok && compareConstants(bound, operator, right) == always)
 }
 
 var powerShellConstants = map[string]string{"$true": "1", "$false": "0", "$null": "", "$env:os": "windows_nt"}

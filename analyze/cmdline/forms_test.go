@@ -69,9 +69,14 @@ var formTests = []struct {
 			`Invoke-WmiMethod -Class Win32_Process -Name Create -ArgumentList 'probe a'`, `Add-Content $PROFILE 'probe a'`,
 			"$b = @\"\nGet-Date\nprobe a\n\"@\npowershell -Command $b", `powershell -Command { Write-Host 'b'; probe 'a' }`,
 			`param($b = 'a', [int]$c = 1) probe $b`, `$b = @{c = 'probe a'}; iex $b.c`, `function b($c) { iex $c }; b 'probe a'`,
+			`$b.StartInfo.FileName = 'probe.exe'; $b.StartInfo.Arguments = 'a'; $b.Start()`,
+			`sv b 'probe a'; iex $b`, `$env:b = 'probe a'; iex $env:b`, `if ((Get-Date).Year -gt 2000 -and $null -ne $env:TEMP) { probe a }`,
 			`foreach ($b in 'ver', 'probe a') { cmd /c $b }`, `'Get-Date', 'probe a' | % { iex $_ }`,
 		},
-		mentions: []string{`'probe a' | % { Write-Host $_ }`, `Set-Content b.txt 'probe a'`, `& { 'probe a' }`},
+		mentions: []string{
+			`'probe a' | % { Write-Host $_ }`, `Set-Content b.txt 'probe a'`, `& { 'probe a' }`,
+			`gcim Win32_Process -Filter "CommandLine like '%probe%'"`,
+		},
 	},
 	{
 		parse: ParseShell,
@@ -83,13 +88,14 @@ var formTests = []struct {
 			`sed -i '$a probe a' /etc/rc.local`, `echo probe a | at now`, "sudo -i <<E\nprobe a\nE", "sudo bash <<-E\n\tprobe a\n\tE",
 			`su --command='probe a' www`, `su -s /bin/sh www -c 'probe a'`, `sudo -iu www probe a`, `script -qc 'probe a' /dev/null`,
 			`screen -dmS b probe a`, `watch -n 1 'probe a'`, `docker exec -u 0 -it b probe a`, `ip netns exec b probe a`, `$SHELL -c 'probe a'`,
+			`start-stop-daemon -S -x /bin/probe -- a`, `cd /etc/cron.d && echo '@daily root probe a' > b`,
 			`awk 'BEGIN {system("probe a")}'`, `python3 -c 'import subprocess; subprocess.run(["probe", "a"])'`,
 			`echo 70726f62652061 | xxd -r -p | sh`, `base64 -d <<< cHJvYmUgYQo= | sh`, `bash -c "$(echo cHJvYmUgYQo= | base64 -d)"`,
 			`b='probe a'; export b; sh -c "$b"`, "bash -c \"$(cat <<'E'\nprobe a\nE\n)\"", `for b in date 'probe a'; do sh -c "$b"; done`,
 		},
 		mentions: []string{
 			`pkill -f -- --probe`, `pgrep -af 'probe a'`, `kill $(pgrep -f 'probe a')`, `pkill -9 -f 'probe a'`, "sh <<E\n# probe a\nE",
-			`sh -c -- 'echo probe a'`, `sed -i '/probe a/d' /etc/crontab`,
+			`sh -c -- 'echo probe a'`, `sed -i '/probe a/d' /etc/crontab`, `echo '# probe a' >> ~/.bashrc`,
 		},
 	},
 	{
@@ -156,5 +162,12 @@ func TestPathsHaveOneSpelling(t *testing.T) {
 	}
 	if want := []string{"/tmp/a", "/etc/d/c", "e"}; !slices.Equal(got, want) {
 		t.Errorf("got the files %q, want %q", got, want)
+	}
+}
+
+func TestACommentWhoseLineBreakWasLostHidesNothing(t *testing.T) {
+	s := ParseWindowsLine("powershell & {# tidy up probe a}")
+	if !s.Unparsed || !slices.Contains(listCalls(s), "probe a") {
+		t.Errorf("got %q (unparsed: %t), want the call of probe in unparsed text", listCalls(s), s.Unparsed)
 	}
 }

@@ -204,6 +204,11 @@ func (b *builder) readLinuxLauncher(name string, c *command) (arguments []word, 
 		condition := alwaysIf(hasAnyWord(operands, "EXIT", "0", "DEBUG"))
 		b.addPayload(b.addBranch(condition, func() string { return b.addScriptWords(c, operands[:min(len(operands), 1)]) }))
 		return arguments, ""
+	case name == "start-stop-daemon" && hasAnyWord(arguments, "--"):
+		call := Call{Arguments: textsOf(arguments), isPOSIX: true}
+		end := slices.Index(call.Arguments, "--")
+		path := call.findOptionValue("-x", "--exec", "-a", "--startas")
+		return arguments[:end], b.addWrapped(c, append(newWords([]string{path}), arguments[end+1:]...))
 	case name == "find":
 		return b.readFind(c)
 	case name == "ssh":

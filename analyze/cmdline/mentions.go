@@ -181,7 +181,8 @@ func (b *builder) keepsText(c *command, text string) bool {
 	for _, file := range flow.files {
 		b.saveText(file, text, c.syntax)
 	}
-	return flow.use != shown
+	isComment := strings.HasPrefix(text, "# ") && !strings.Contains(strings.TrimSpace(text), "\n")
+	return flow.use != shown && (!isComment || len(c.consumers) > 0 || !slices.ContainsFunc(flow.files, isStartupFile))
 }
 
 // decodeOutput returns the text that results if the command or a later element of its pipeline decodes it.

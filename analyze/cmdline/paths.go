@@ -173,15 +173,33 @@ func (s *Script) ResolvePaths(folder string) {
 		if call.isPOSIX && strings.Contains(call.Path, "/") {
 			call.Path = call.resolvePath(folder, call.Path)
 		}
-		if !folderChangers[call.Program] {
-			continue
-		}
-		operands := call.listOperands()
-		if len(operands) == 1 && !call.IsLoaded && call.Program != "ssh" {
-			folder = call.resolvePath(folder, operands[0])
-		} else {
-			folder = ""
-		}
+		folder = call.changeFolder(folder)
+	}
+}
+
+// changeFolder returns the working folder after the call, or "" if it is not known.
+func (c *Call) changeFolder(folder string) string {
+	if !folderChangers[c.Program] {
+		return folder
+	}
+	if operands := c.listOperands(); len(operands) == 1 && !c.IsLoaded && c.Program != "ssh" {
+		return c.resolvePath(folder, operands[0])
+	}
+	return ""
+}
+
+// completeKeyPath gives a cmdlet for registry values the whole path of its key, if the pipeline or the location has it.
+func (b *builder) completeKeyPath(call *Call) {
+	if !strings.HasSuffix(call.Program, "-itemproperty") || len(b.script.Calls) == 0 {
+		return
+	}
+	key := BindParameters(call.Arguments, "path")[0]
+	previous := &b.script.Calls[len(b.script.Calls)-1]
+	switch i := slices.Index(call.Arguments, key); {
+	case key == "" && slices.Contains(previous.PipedTo, call.Program):
+		call.Arguments = append(call.Arguments, "-path", BindParameters(previous.Arguments, "path")[0])
+	case i >= 0 && isRegistryPath(b.folder):
+		call.Arguments[i] = call.resolvePath(b.folder, key+`\`)
 	}
 }
 
@@ -190,7 +208,8 @@ const maxFolderBytes = 512
 
 func (c *Call) resolvePath(folder, file string) string {
 	switch {
-	case folder == "", len(folder) > maxFolderBytes, isOneOf(byteAt(file, 0), `/\$%~-(`), byteAt(file, 1) == ':', file == "nul":
+	case folder == "", len(folder) > maxFolderBytes, isOneOf(byteAt(file, 0), `/\$%~-(`), byteAt(file, 1) == ':', file == "nul",
+		isRegistryPath(file):
 		return file
 	case c.isPOSIX:
 		return path.Join(folder, file)

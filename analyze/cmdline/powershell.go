@@ -132,6 +132,7 @@ func (b *builder) addAssignment(target []token, operator *token, value []token, 
 		return left + b.addBlock(value, use)
 	// A property or an environment variable takes effect by being set.
 	case last.kind != variableToken || strings.HasPrefix(name, "env:"):
+		b.setProperty(name, value)
 		return left + b.addBlock(value, usage{})
 	}
 	words, isConstant := b.listConstants(value)
@@ -159,6 +160,21 @@ func (b *builder) addAssignment(target []token, operator *token, value []token, 
 	outline := b.outlineString(value)
 	b.setVariable(name, outline)
 	return left + text
+}
+
+// setProperty follows environment variables, and the program and the arguments that are given to a ProcessStartInfo.
+func (b *builder) setProperty(name string, value []token) {
+	const fileName = ".filename"
+	switch {
+	case strings.HasPrefix(name, "env:") && isDefinedOnWindows(name[len("env:"):]) != always:
+		b.setVariable(name, b.outlineString(value))
+	case strings.HasSuffix(name, fileName):
+		b.setVariable(fileName, b.outlineString(value))
+	case strings.HasSuffix(name, ".arguments"):
+		if path, ok := b.lookUpVariable(fileName); ok {
+			b.addEmbeddedLine(newPowerShellWord(path[0]).raw + " " + strings.Join(b.outlineString(value), ""))
+		}
+	}
 }
 
 // outlineString returns the value of a string or a sum of which only parts are known, or nil. "$_" stands for the others.
@@ -374,6 +390,13 @@ func (b *builder) addMethodArguments(member string, arguments *token) string {
 			constants = constants[:1]
 		}
 		b.addEmbeddedLine(strings.Join(constants[:min(len(constants), 2)], " "))
+	case method == "opensubkey", method == "createsubkey":
+		b.openedKey = ""
+		if isConstant && strings.Contains(member, "::currentuser.") {
+			b.openedKey = `hkcu\` + constants[0]
+		} else if isConstant && strings.Contains(member, "::localmachine.") {
+			b.openedKey = `hklm\` + constants[0]
+		}
 	case method == "frombase64string" && isConstant:
 		if decoded := b.decodeText(decodeBase64(text)); decoded != "" && b.charge(len(decoded)) {
 			b.found |= Base64

@@ -18,7 +18,7 @@ var cmdletsByAlias = invertNames(map[string]string{
 	"get-ciminstance": "gcim", "remove-ciminstance": "rcim", "new-ciminstance": "ncim", "get-command": "gcm",
 	"set-alias": "sal nal new-alias", "enter-pssession": "etsn", "new-pssession": "nsn", "import-module": "ipmo",
 	"new-psdrive": "ndr", "remove-module": "rmo", "set-item": "si", "rename-item": "ren rni", "clear-itemproperty": "clp",
-	"start-job": "sajb",
+	"start-job": "sajb", "set-variable": "sv",
 })
 
 const defenderParameters = "exclusionpath exclusionprocess exclusionextension exclusionipaddress " +
@@ -213,6 +213,10 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 			b.defineFunction(strings.ToLower(argument.text), nil)
 			b.evaluatesData = b.evaluatesData || cmdletsByAlias[strings.ToLower(argument.text)] == "invoke-expression"
 		}
+	}
+	if name == "set-variable" || name == "new-variable" {
+		values := BindParameters(textsOf(c.words[1:]), "name", "value")
+		b.setVariable(strings.ToLower(values[0]), values[1:])
 	}
 	if name == "where-object" {
 		c.words = b.removeCompared(c.words)

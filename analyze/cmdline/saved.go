@@ -83,6 +83,7 @@ func (b *builder) saveText(file, text string, syntax language) {
 	name := b.foldCase(baseName(file))
 	b.savedTexts[name] = append(b.savedTexts[name], text)
 	syntax = syntaxOfFile(file, syntax)
+	file = (&Call{isPOSIX: b.isPOSIX}).resolvePath(b.folder, file)
 	switch {
 	case isStartupFile(b.cleanPaths(file)):
 		wasScheduled := b.isScheduled

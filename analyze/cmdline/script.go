@@ -153,6 +153,9 @@ type builder struct {
 	// uncertainVariables holds those that have had several values, or that were set in a branch.
 	uncertainVariables map[string]bool
 
+	// folder is the one to which the script has changed, and openedKey the registry key that it has last opened through .NET.
+	folder, openedKey string
+
 	// skipsSubstitutions is set while the words of a command are only looked at.
 	skipsSubstitutions bool
 
@@ -359,6 +362,14 @@ func (b *builder) addUnparsed(source string) string {
 			for len(c.words) > 0 && leadingKeywords[c.words[0].text] {
 				c.words = c.words[1:]
 			}
+			b.addCommand(c)
+		}
+	}
+	// If a log has removed the line breaks, a comment may end at any word.
+	if _, comment, ok := strings.Cut(text, "# "); ok && !strings.Contains(text, "\n") {
+		words := splitJoinedWords(strings.TrimRight(comment, `}" `))
+		for i := range min(len(words), maxArguments) {
+			c.words = words[i:min(len(words), i+maxArguments)]
 			b.addCommand(c)
 		}
 	}

@@ -22,7 +22,8 @@ func splitSearch(name string, c *command) (arguments, patterns []word, ok bool) 
 	case name == "pgrep", name == "pidof", name == "pkill", name == "killall":
 		arguments, patterns = splitProcessSearch(name, c)
 		return arguments, patterns, true
-	case name == "tasklist", name == "wmic" && len(arguments) > 2 && strings.EqualFold(arguments[0].text, "process"):
+	case name == "tasklist", name == "get-ciminstance", name == "get-wmiobject",
+		name == "wmic" && len(arguments) > 2 && strings.EqualFold(arguments[0].text, "process"):
 		return splitProcessFilter(arguments)
 	case name == "journalctl":
 		options = searchOptions{prefixes: "-", pattern: grepOptions.pattern + " -g --grep", hasNoPatternOperand: true}
@@ -68,11 +69,11 @@ func splitProcessSearch(name string, c *command) (arguments, patterns []word) {
 	return arguments, patterns
 }
 
-// splitProcessFilter is splitSearch for tasklist, and for a query of wmic about the command lines of processes.
+// splitProcessFilter is splitSearch for tasklist, and for a query of WMI about the command lines of processes.
 func splitProcessFilter(all []word) (arguments, patterns []word, ok bool) {
 	for i := 1; i < len(all); i++ {
 		option, filter := strings.ToLower(all[i-1].text), strings.ToLower(all[i].text)
-		if option == "/fi" || option == "where" && strings.Contains(filter, "commandline") {
+		if option == "/fi" || (option == "where" || option == "-filter" || option == "-query") && strings.Contains(filter, "commandline") {
 			pattern := all[i]
 			pattern.text = strings.TrimPrefix(filter, "imagename eq ")
 			return slices.Concat(all[:i], all[i+1:]), []word{pattern}, true

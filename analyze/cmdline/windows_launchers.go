@@ -13,7 +13,7 @@ import (
 var windowsLaunchers = splitValues(map[string]string{
 	"psexec": "u p n r w a g", "conhost": "width height signal server", "forfiles": "p m d", "pcalua": "d", "wt": "d p w",
 	"schtasks": "tn ru", "gsudo": "u i", "wmic": "", "winrs": "", "runas": "", "at": "", "scriptrunner": "", "nircmd": "", "nsudo": "",
-	"sudo": "", "invoke-wmimethod": "class path name computername credential namespace",
+	"sudo": "", "wsl": "d u cd distribution user", "invoke-wmimethod": "class path name computername credential namespace",
 })
 
 // launcherVerbs are the operands of launchers that stand before the command.

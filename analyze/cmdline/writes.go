@@ -202,6 +202,9 @@ func (b *builder) addMethodCall(method string, tokens []token) {
 	if position >= len(call.Arguments) || call.Arguments[position] == "" {
 		return
 	}
+	if method == "setvalue" && b.openedKey != "" && !strings.HasPrefix(call.Arguments[0], "hkey_") {
+		call.Arguments = slices.Insert(call.Arguments, 0, b.foldCase(b.openedKey))
+	}
 	if writesFile {
 		call.Writes = []string{call.Arguments[position]}
 		call.IsAppending = strings.HasPrefix(method, "append")
