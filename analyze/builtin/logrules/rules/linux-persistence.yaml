@@ -287,6 +287,7 @@ detection:
     - '(\* \*|@reboot|@hourly|@daily) (root )?((/usr)?(/bin/)?((ba)?sh|python3?|perl) |nohup )?((/var)?/tmp/|/dev/shm/)'
     - '(\* \*|@reboot|@hourly|@daily) .*((curl|wget) .*\| ?(ba)?sh\b|/dev/tcp/|base64 -d)'
     - '(\* \* \* \* \*|@reboot) (root )?\S*/\.(\w{1,2}|\.+|cache|ssh)/'
+    - '(\* \*|@reboot|@hourly|@daily) .*(curl|wget) .*(&&|;) ?(chmod ([ua]?\+x|0?7[0-7]{2})|(ba)?sh) \S+( ?(&&|;) ?\.?/| ?>)'
   job:
   - {Path|re: '^/etc/cron\.(hourly|daily|weekly|monthly)/', Command|re: &stray '^(echo|printf) (\S*sh )?((/var)?/tmp|/dev/shm)/'}
   - {PipedTo: [at, batch], Command|re: *stray}
