@@ -119,7 +119,7 @@ func TestLinuxCommand(t *testing.T) {
 func TestNothingIsDerivedUnlessARuleAsks(t *testing.T) {
 	var e event.Event
 	windows.Object(&e, fastjson.MustParse(regAddEvent))
-	for category, field := range map[string]string{"process_creation": "Image", "file_write": "Path"} {
+	for category, field := range map[string]string{"process_creation": "Image", "share_access": "Path"} {
 		set := compileRule(t, "product: windows, category: "+category, "a: {"+field+": x}, condition: a")
 		evaluator := set.NewEvaluator()
 		if n := testing.AllocsPerRun(10, func() { evaluator.Evaluate(&e, func(*sigma.Rule) {}) }); n != 0 {

@@ -34,8 +34,9 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 	if !hasOddActor {
 		f.source = s.source
 	}
+	isScriptLog := strings.Contains(s.event.Text(event.WinlogChannel), "PowerShell")
 	// Tools and modules offer many branches, of which few are taken. A command line and a dropped script have one purpose.
-	f.isLikelyRun = isLoaded && s.activity.IsConditional && !isManaged && (hasOddActor || s.event.Find(event.ProcessCommandLine) != nil)
+	f.isLikelyRun = isLoaded && s.activity.IsConditional && !isManaged && (hasOddActor || !isScriptLog)
 	f.isLeftOutOfSums = isManaged || s.isOnlyOffered() && !f.isLikelyRun
 	if f.Rule.Level == "critical" || f.Rule.Routine == 0 && s.origin != program.Management {
 		return
