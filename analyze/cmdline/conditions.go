@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"path"
 	"slices"
+	"strconv"
 	"strings"
 
 	"mvdan.cc/sh/v3/syntax"
@@ -154,6 +155,9 @@ func (b *builder) evaluateComparison(tokens []token) truth {
 	operator := strings.ToLower(tokens[at].text)
 	left, isLeftKnown := b.findConstant(&tokens[0])
 	right, isRightKnown := b.findConstant(&tokens[at+1])
+	if sum, ok := addNumbers(tokens[:at]); ok && isRightKnown {
+		return compareConstants(sum, operator, right)
+	}
 	switch {
 	case at == 1 && isLeftKnown && isRightKnown:
 		return compareConstants(left, operator, right)
@@ -171,6 +175,26 @@ func (b *builder) evaluateComparison(tokens []token) truth {
 	}
 	bound, ok := lowerBounds[expression.String()]
 	return alwaysIf(ok && compareConstants(bound, operator, right) == always)
+}
+
+// addNumbers returns the value of a sum of numbers.
+func addNumbers(tokens []token) (string, bool) {
+	if len(tokens) == 1 && tokens[0].kind == groupToken {
+		tokens = tokens[0].children
+	}
+	var expression strings.Builder
+	for i := range tokens {
+		expression.WriteString(tokens[i].text)
+	}
+	var sum uint64
+	for term := range strings.SplitSeq(expression.String(), "+") {
+		number, ok := ParseNumber(term)
+		if !ok {
+			return "", false
+		}
+		sum += number
+	}
+	return strconv.FormatUint(sum, 10), true
 }
 
 var powerShellConstants = map[string]string{"$true": "1", "$false": "0", "$null": "", "$env:os": "windows_nt"}

@@ -89,6 +89,7 @@ var formTests = []struct {
 			`su --command='probe a' www`, `su -s /bin/sh www -c 'probe a'`, `sudo -iu www probe a`, `script -qc 'probe a' /dev/null`,
 			`screen -dmS b probe a`, `watch -n 1 'probe a'`, `docker exec -u 0 -it b probe a`, `ip netns exec b probe a`, `$SHELL -c 'probe a'`,
 			`start-stop-daemon -S -x /bin/probe -- a`, `cd /etc/cron.d && echo '@daily root probe a' > b`,
+			`b() { date; } && date && probe a`, `b() { c=1; if [ $c = 1 ]; then probe a; fi; } && b`,
 			`awk 'BEGIN {system("probe a")}'`, `python3 -c 'import subprocess; subprocess.run(["probe", "a"])'`,
 			`echo 70726f62652061 | xxd -r -p | sh`, `base64 -d <<< cHJvYmUgYQo= | sh`, `bash -c "$(echo cHJvYmUgYQo= | base64 -d)"`,
 			`b='probe a'; export b; sh -c "$b"`, "bash -c \"$(cat <<'E'\nprobe a\nE\n)\"", `for b in date 'probe a'; do sh -c "$b"; done`,

@@ -104,7 +104,7 @@ var powerShellGrammar = grammar{
 	separators: []string{";", "; ", "\n", "\r\n", "\r", "\n\n  ", " # it's {\n", ";# a `\n", "\n<#\nprobe no\n#>\n"},
 	forms: []string{
 		"& {CODE}", ".{\nCODE\n}", "$(CODE)", "$vN = @(CODE)", "[void]$(CODE)", "try {CODE} catch {probe no}", "try {}\nfinally {CODE}",
-		"try {throw 1} catch {CODE}", "if ($true) {CODE}", "if(1 -eq 1)\n{CODE}\nelse {probe no}", "if ($false) {probe no} else {CODE}",
+		"try {throw 1} catch {CODE}", "if ($true) {CODE}", "if(1+1 -eq 2)\n{CODE}\nelse {probe no}", "if ($false) {probe no} else {CODE}",
 		"if (0) {probe no}\nelseif (-not $null -and 2 -gt 1) {CODE}", "if (!$true) # a\n{CODE}", "$vN = $true\nif ($vN) {CODE}",
 		"switch (2) {1 {probe no} 2 {CODE} default {probe no}}", "foreach ($iN in 1) {CODE}", "1 | % {CODE}", "do {CODE} while ($false)",
 		"function fN {CODE}; fN", "function fN($a)\n{CODE}", "$bN = {CODE}\n& $bN", "$bN = {CODE}; $bN.Invoke()", "$bN = {CODE}",

@@ -250,8 +250,9 @@ func (b *builder) setVariable(name string, words []string) {
 		b.variables = map[string][]string{}
 		b.uncertainVariables = map[string]bool{}
 	}
-	_, wasSet := b.uncertainVariables[name]
-	b.uncertainVariables[name] = wasSet || b.isLoaded || len(words) > 1
+	previous, wasSet := b.variables[name]
+	isChanged := wasSet && !slices.Equal(previous, words)
+	b.uncertainVariables[name] = isChanged || b.isLoaded || len(words) > 1
 	b.variables[name] = words
 }
 

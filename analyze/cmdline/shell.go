@@ -111,6 +111,9 @@ func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 		}
 		return text
 	case *syntax.FuncDecl:
+		if list, ok := node.Body.Cmd.(*syntax.BinaryCmd); ok {
+			return b.addBinary(moveDefinitionIntoList(node, list), output)
+		}
 		body := []*syntax.Stmt{node.Body}
 		if node.Name != nil {
 			b.defineFunction(node.Name.Value, func() string { return add(body) })
@@ -120,6 +123,18 @@ func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 		return node.Variant.Value + " " + b.addAssignments(node.Args)
 	}
 	return b.addSubstitutions(node)
+}
+
+// moveDefinitionIntoList corrects the parser, which takes all of "{ a; } && b" for the body in "f() { a; } && b". It returns
+// a copy of the list, whose first element is the definition.
+func moveDefinitionIntoList(definition *syntax.FuncDecl, list *syntax.BinaryCmd) *syntax.BinaryCmd {
+	corrected := *list
+	if inner, ok := list.X.Cmd.(*syntax.BinaryCmd); ok {
+		corrected.X = &syntax.Stmt{Cmd: moveDefinitionIntoList(definition, inner)}
+	} else {
+		corrected.X = &syntax.Stmt{Cmd: &syntax.FuncDecl{Name: definition.Name, Body: list.X}}
+	}
+	return &corrected
 }
 
 // addSubstitutions adds the statements inside a node that has no other effect, such as a test.
@@ -275,8 +290,8 @@ func (b *builder) addAssignments(assignments []*syntax.Assign) string {
 			}
 			words = newWords([]string{previous + joinTexts(words)})
 		}
-		if !assignment.Naked {
-			delete(b.variables, name)
+		if len(keepCode(words)) > 0 {
+			b.setVariable(name, nil)
 		}
 		if name == "PROMPT_COMMAND" {
 			b.addPayload(b.addPossibleCode(posixSyntax, joinTexts(words)))

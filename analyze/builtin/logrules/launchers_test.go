@@ -177,13 +177,14 @@ func (s commandSample) listLinuxLaunches(turn int) (events []*event.Event) {
 
 var levelOrder = []string{"no match", "informational", "low", "medium", "high", "critical"}
 
-// rulesAboutTheProcess judge the started process itself: its file, its account or its parent. A launcher's event says nothing
-// about these, and the process has an event of its own.
+// rulesAboutTheProcess judge the started process itself: its file, its account, its parent or how its line is spelled.
+// A launcher's event says nothing about these, and the process has an event of its own.
 var rulesAboutTheProcess = []string{
 	"windows-database-shell", "windows-dcom-execution", "windows-empty-host-process", "windows-file-name-reversed",
 	"windows-office-shell", "windows-script-starts-payload", "windows-server-interpreter", "windows-service-starts-script",
 	"windows-shortcut-runs-command", "windows-spooler-shell", "windows-system-name-misplaced", "windows-system-process-starts-shell",
-	"windows-system-shell", "windows-task-starts-stray-code", "windows-uac-elevated-parent",
+	"windows-system-shell", "windows-task-starts-stray-code", "windows-uac-elevated-parent", "windows-service-account-explores",
+	"windows-command-disguised",
 }
 
 func TestRulesAboutCommandsHoldInScriptsAndLaunchers(t *testing.T) {

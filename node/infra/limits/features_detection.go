@@ -128,7 +128,7 @@ func sigmaLimits() Feature {
 		Description: Text{"calls of programs that one event gives", "从一条事件中提取的程序调用"},
 		Value:       8192, Source: "analyze/cmdline.maxCalls",
 	}, {
-		Description: Text{"other activities that one event gives", "从一条事件中提取的其他行为"},
+		Description: Text{"other activities that one event gives, besides one for each call", "从一条事件中提取的其他行为（每次调用另加一项）"},
 		Value:       256, Source: "analyze/activity.maxActivities",
 	}}}
 }
