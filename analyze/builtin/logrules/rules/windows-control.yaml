@@ -163,8 +163,9 @@ description_zh: 该软件被静默安装、通过命令设置口令，或由服�
 level: high
 proves: backdoor victim:suspicious
 tags: [attack.t1219]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
+  started: [{Activity: process_creation}, {CommandSource: process}]
   tool:
   - Command|re: '^\S*(sunlogin|awesun|todesk|anydesk|rustdesk|teamviewer|gotohttp|raylink|meshagent|rutserv)'
   - Product|contains: [Sunlogin, 向日葵, ToDesk, AnyDesk, RustDesk, GotoHTTP]
@@ -175,7 +176,7 @@ detection:
   - ParentProgram: [wscript, mshta, rundll32]
   - Image|contains: [\Users\Public\, \PerfLogs\, \inetpub\, \wwwroot\, \webapps\]
   support_client: {Program: client32, Image|contains: [\AppData\, \ProgramData\, \Users\Public\]}
-  condition: (tool and covert) or support_client
+  condition: started and ((tool and covert) or support_client)
 ---
 name: windows-remote-access-trojan
 title: A known remote access trojan was started

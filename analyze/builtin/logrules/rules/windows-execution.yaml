@@ -220,7 +220,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   shell: {Program: [cmd, powershell]}
   disguise:
-  - {Disguises: caret, CommandLine|re|i: '([a-z]\^[a-z].{0,8}){3}'}
+  - {Disguises: caret, CommandLine|re|i: '([a-z]\^+[a-z].{0,8}){3}'}
   - {Disguises: variables, CommandLine|re|i: '(%[a-z]+:~ *-?\d+, *1%.{0,4}){2}'}
   - {CommandLine|contains: ':~', CommandLine|re|i: '\bfor\b.{0,400}\bset\b.{0,40}![a-z_0-9]+:~ *%+[a-z], *1!'}
   - Command|contains: '/../../../*/system32/'
@@ -325,7 +325,7 @@ tags: [attack.t1204.002, attack.t1105]
 logsource: {product: windows, category: process_creation}
 detection:
   program: {Image|contains: &marks [\DavWWWRoot\, '@SSL\', '@80\', '@443\', '@8080\']}
-  script: {Program: [cmd, powershell, pwsh, msiexec, regsvr32, mshta], CommandLine|contains: *marks}
+  script: {Tools: [cmd, powershell, msiexec, regsvr32, mshta], Command|contains: *marks}
   mapped: {Command|contains: 'net use '}
   condition: program or (script and not mapped)
 ---

@@ -253,7 +253,7 @@ proves: none
 tags: [attack.t1059.001, attack.t1027.010]
 logsource: {product: windows, category: process_creation}
 detection:
-  encoded: {Program: [powershell, pwsh], Disguises: encoded}
+  encoded: {Tools: powershell, Disguises: encoded}
   action: {Command|contains: ['http://', 'https://', whoami, 'net user', invoke-expression, tcpclient, \users\public\, frombase64string,
       start-process, net.webclient, add-type, rundll32, schtasks, \currentversion\run]}
   agent:

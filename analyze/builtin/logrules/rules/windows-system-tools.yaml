@@ -274,9 +274,9 @@ description_zh: 恶意代码以源码形式投递并在本机编译，可躲过�
 level: medium
 proves: none
 tags: [attack.t1027.004]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
-  compiler: {Program: [csc, vbc, msbuild]}
+  compiler: [{Activity: process_creation, Program: &compilers [csc, vbc, msbuild]}, {CommandSource: process, Tool: *compilers}]
   cause:
   - ParentProgram: [wscript, cscript, mshta, winword, excel, powerpnt, wmiprvse, regsvr32]
   - Command|re: '[-/]out:[^ ]*\\(users\\public|windows\\temp|windows\\tasks|programdata)\\'
@@ -455,8 +455,9 @@ advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说
 level: medium
 proves: none
 tags: [attack.t1127, attack.t1218]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
+  started: [{Activity: process_creation}, {CommandSource: process}]
   launcher:
   - ParentProgram: [mftrace, dxcap, tttracer, ttdinject, runexehelper, scriptrunner, wlrmdr, provlaunch, workfolders, vsiisexelauncher, openconsole, tracker,
       agentexecutor, pcalua, sdiagnhost, forfiles, conhost]
@@ -464,12 +465,12 @@ detection:
   - {ParentProgram: [mftrace, dxcap, ttdinject, runexehelper, wlrmdr, provlaunch, workfolders, speechruntime, wab, setres, atbroker], Program: [cmd,
       powershell, pwsh, rundll32, notepad]}
   script:
-  - {Program: [csi, fsi, fsianycpu, sqltoolsps, bginfo], Command|contains: [\users\public\, \appdata\local\temp\, \windows\tasks\]}
-  - {Program: [sqlps, sqltoolsps], Command|contains: [' -enc', ' -noprofile -command ', 'http://', 'https://'], ParentProgram: [cmd, sqlservr, w3wp]}
-  - {Program: [update, squirrel], Command|re: ' --(download|update)[ =]https?://\d+\.\d+\.\d+\.\d+'}
+  - {Tool: [csi, fsi, fsianycpu, sqltoolsps, bginfo], Command|contains: [\users\public\, \appdata\local\temp\, \windows\tasks\]}
+  - {Tool: [sqlps, sqltoolsps], Command|contains: [' -enc', ' -noprofile -command ', 'http://', 'https://'], ParentProgram: [cmd, sqlservr, w3wp]}
+  - {Tool: [update, squirrel], Command|re: ' --(download|update)[ =]https?://\d+\.\d+\.\d+\.\d+'}
   - {Program: ie4uinit, Command|contains: -basesettings, Image|contains: [\Users\, \ProgramData\, \Temp\]}
   - {ParentProgram: [workfolders, stordiag, setres, iediagcmd], ProgramFolder: writable}
-  condition: launcher or script
+  condition: started and (launcher or script)
 ---
 name: windows-program-copied-by-odd-tool
 title: A program was copied with a tool that is meant for something else
@@ -488,5 +489,7 @@ detection:
   - {Tool: [expand, replace], Command|contains|all: [' \\\\', \users\public\]}
   - {Tool: findstr, Command|contains|all: [' /v ', ' /l ', ' \\\\']}
   - {Tool: replace, Arguments: -a}
-  program: {CommandLine|re|i: '\s.*\s.*\.(exe|dll|ps1|vbs|hta|bat)\b'}
+  program:
+  - CommandLine|re|i: '\s.*\s.*\.(exe|dll|ps1|vbs|hta|bat)\b'
+  - {CommandSource: process, Arguments|endswith: [.exe, .dll, .ps1, .vbs, .hta, .bat]}
   condition: tool and program
