@@ -309,12 +309,33 @@ func (p *cmdParser) readLoopHead() {
 		line := removeOuterQuotes(strings.ReplaceAll(set[1:len(set)-1], "^", ""))
 		p.addNested(len(line), func() string { return p.addCmd(line) })
 	case options == "":
-		body, _, _ := strings.Cut(p.rest, "\n")
-		use := " " + variable + " "
-		if expanded, ok := p.replaceAll(body+" ", use, " "+set+" "); ok {
-			p.rest = expanded + p.rest[len(body):]
-		}
+		p.unrollLoop(variable, set)
 	}
+}
+
+// unrollLoop repeats the rest of the line for each value of a loop's variable.
+func (p *cmdParser) unrollLoop(variable, set string) {
+	body, _, _ := strings.Cut(p.rest, "\n")
+	values, _ := plainQuoting.split(strings.ReplaceAll(set, ",", " "))
+	pieces := strings.Split(body, variable)
+	isWhole := strings.Count(body, "(") == strings.Count(body, ")")
+	if len(pieces) == 1 || len(values) == 0 || !isWhole || !p.mayRepeat(len(values)) || !p.spend(len(values)*len(body)+len(pieces)*len(set)) {
+		return
+	}
+	bodies := make([]string, len(values))
+	for i, value := range values {
+		var out strings.Builder
+		out.WriteString(pieces[0])
+		for _, piece := range pieces[1:] {
+			if isLetter(byteAt(piece, 0)) { // %t only begins %temp%
+				out.WriteString(variable + piece)
+			} else {
+				out.WriteString(value.raw + piece)
+			}
+		}
+		bodies[i] = out.String()
+	}
+	p.rest = strings.Join(bodies, " & ") + p.rest[len(body):]
 }
 
 func (p *cmdParser) readPipeline() []command {

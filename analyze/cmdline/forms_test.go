@@ -52,6 +52,7 @@ var formTests = []struct {
 			`(rem)& probe a`, `rem. & probe a`, ":: b\nprobe a", `((probe a))`, `ver | (probe a)`, `start /min "b" /d C:\ probe a`,
 			`if not exist b (ver) & probe a`, `if /i "%OS%" == "Windows_NT" probe a`, `if not 1 equ 2 probe a`, `if not "b"=="" probe a`,
 			"if defined windir (\nver\nprobe a\n)", `for /f "tokens=*" %b in ( 'probe a ^| more' ) do echo %b`, `for %b in (a) do probe %b`,
+			`for %b in (ver,probe) do C:\c\%b.exe a`,
 			`for /l %b in (1,1,1) do (probe a)`, `(echo ver& echo probe a) | cmd`, `echo probe a>b.txt & cmd <b.txt`,
 			`echo ver ^& probe a > b.bat & call b.bat`, `echo $b='a'; probe $b | powershell -ep bypass`, "powershell -c \"# b\nprobe a\"",
 			`echo probe a > "%APPDATA%\Microsoft\Windows\Start Menu\Programs\Startup\b.bat"`, `C:\Windows\System32\cmd.exe/c probe a`,
