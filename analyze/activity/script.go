@@ -17,6 +17,7 @@ func (d *deriver) addScript(text string) {
 }
 
 func (d *deriver) addParsedScript(script cmdline.Script) {
+	script.ResolvePaths("")
 	d.addCommand("script", &script)
 	d.addEffects("script", &script)
 }
@@ -25,7 +26,7 @@ func (d *deriver) addParsedScript(script cmdline.Script) {
 func (d *deriver) addHostApplication(line string) {
 	if line != "" {
 		path, arguments := cmdline.CutProgram(line, "" /* the program's file name is unknown */)
-		d.addParsedScript(cmdline.ParseWindowsProcess(program.Name(path), path, arguments))
+		d.addParsedScript(cmdline.ParseHostApplication(program.Name(path), path, arguments))
 	}
 }
 

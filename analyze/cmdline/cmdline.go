@@ -2,7 +2,8 @@
 // run, in one spelling.
 //
 // The result is a [Script]. It has the calls of programs, and the text without disguises. Comments, printed text and
-// search patterns are only mentions, and are left out. Code in a function or a branch is marked as loaded.
+// search patterns are only mentions, and are left out. Code in a function, or in a branch that may not be taken, is marked
+// as loaded.
 //
 // Nothing is run: only literals, and variables with a known value, are evaluated. The result is for matching and is not
 // a valid command. Work and output are bounded for every input. All functions are safe for concurrent use.
@@ -127,7 +128,19 @@ func (n *normalizer) revealLayer(text string, layer int) string {
 func truncate(text string) string { return strutil.Truncate(text, MaxBytes) }
 
 // replaceTypography replaces the dashes, quotes and spaces of Unicode, which PowerShell accepts, by those of ASCII.
-func replaceTypography(text string) string {
+func replaceTypography(text string) string { return replaceCurlyQuotes(replaceOtherTypography(text)) }
+
+var curlyQuotes = strings.NewReplacer("“", `"`, "”", `"`, "„", `"`)
+
+func replaceCurlyQuotes(text string) string {
+	if strutil.IsASCII(text) {
+		return text
+	}
+	return curlyQuotes.Replace(text)
+}
+
+// replaceOtherTypography leaves the double quotes, which neither cmd nor Windows takes for quotes.
+func replaceOtherTypography(text string) string {
 	if strutil.IsASCII(text) {
 		return text
 	}
@@ -139,8 +152,6 @@ func replaceTypography(text string) string {
 			return '-'
 		case r >= '‘' && r <= '‛':
 			return '\''
-		case r >= '“' && r <= '„':
-			return '"'
 		case unicode.IsSpace(r):
 			return ' '
 		case unicode.Is(unicode.Cf, r): // invisible

@@ -24,6 +24,12 @@ type word struct {
 	hasCode bool
 	// isUnknown is set if the word has a variable whose value is not known.
 	isUnknown bool
+	// isUncertain is set if the word has a variable that a branch or a loop may have changed.
+	isUncertain bool
+	// isString is set for a string of PowerShell, which is no parameter even if it begins with a dash.
+	isString bool
+	// startsLine is set if a line break separates the word from the one before it.
+	startsLine bool
 }
 
 func newWords(texts []string) []word {
@@ -48,7 +54,9 @@ func joinTexts(words []word) string { return strings.Join(textsOf(words), " ") }
 func joinRaw(words []word) string {
 	var out strings.Builder
 	for i := range words {
-		if i > 0 {
+		if i > 0 && words[i].startsLine {
+			out.WriteByte('\n')
+		} else if i > 0 {
 			out.WriteByte(' ')
 		}
 		out.WriteString(words[i].raw)
@@ -61,24 +69,55 @@ func splitJoinedWords(line string) []word {
 	line = removeLoadedMarks(line)
 	var words []word
 	for {
-		line = trimLeadingSpace(line)
-		if line == "" {
+		rest := trimLeadingSpace(line)
+		if rest == "" {
 			return words
 		}
 		end := 0
-		if isQuote(line[0]) {
-			end = strings.Index(line[1:]+" ", line[:1]+" ") + 1
+		if isQuote(rest[0]) {
+			end = findJoinedQuoteEnd(rest)
 		}
-		for end < len(line) && line[end] > ' ' {
+		for end < len(rest) && rest[end] > ' ' {
 			end++
 		}
-		text := line[:end]
-		if len(text) > 1 && isQuote(text[0]) && text[len(text)-1] == text[0] {
-			text = text[1 : len(text)-1]
+		w := word{text: rest[:end], raw: rest[:end], startsLine: strings.Contains(line[:len(line)-len(rest)], "\n")}
+		if end > 1 && isQuote(rest[0]) && rest[end-1] == rest[0] {
+			w.text = unquoteJoined(w.raw)
 		}
-		words = append(words, word{text: text, raw: line[:end]})
-		line = line[end:]
+		words = append(words, w)
+		line = rest[end:]
 	}
+}
+
+// unquoteJoined returns the value of an argument that a log has quoted, as a shell or as sudo does.
+func unquoteJoined(quoted string) string {
+	text := quoted[1 : len(quoted)-1]
+	if quoted[0] == '"' {
+		return unescapeShell(text, true /* isQuoted */)
+	}
+	for _, escape := range []string{`'\''`, `'"'"'`, `\'`} {
+		if strings.Contains(text, escape) {
+			return strings.ReplaceAll(text, escape, "'")
+		}
+	}
+	return text
+}
+
+// findJoinedQuoteEnd returns the index of the quote that closes the argument with which text begins, or 0.
+func findJoinedQuoteEnd(text string) int {
+	for i := 1; i < len(text); i++ {
+		switch {
+		case strings.HasPrefix(text[i:], `'\''`):
+			i += len(`\''`)
+		case strings.HasPrefix(text[i:], `'"'"'`):
+			i += len(`"'"'`)
+		case text[i] == '\\' && !strings.HasPrefix(text[i+1:], `'\''`):
+			i++
+		case text[i] == text[0] && byteAt(text, i+1) <= ' ':
+			return i
+		}
+	}
+	return 0
 }
 
 // command is one element of a pipeline, in any syntax.
@@ -156,7 +195,7 @@ func (c *command) programName() string {
 			name = actual
 		}
 	}
-	if cmdlet, ok := cmdletsByAlias[name]; ok && c.syntax == powerShellSyntax && len(name) == len(written) {
+	if cmdlet, ok := cmdletsByAlias[name]; ok && c.syntax == powerShellSyntax && len(name) == len(written) && !c.hasOptionsOfCurl(name) {
 		return cmdlet
 	}
 	if alias, ok := programAliases[name]; ok {
@@ -166,6 +205,13 @@ func (c *command) programName() string {
 		return plain
 	}
 	return name
+}
+
+// hasOptionsOfCurl reports whether curl or wget is the real program. Only older editions of PowerShell have these aliases.
+func (c *command) hasOptionsOfCurl(name string) bool {
+	return (name == "curl" || name == "wget") && slices.ContainsFunc(c.words, func(w word) bool {
+		return byteAt(w.text, 0) == '-' && (byteAt(w.text, 1) == '-' || len(w.text) == 2 && name == "curl")
+	})
 }
 
 // isGenuine reports whether the program can be trusted to be what its name says.
@@ -197,32 +243,39 @@ func (b *builder) addCommand(c command) string {
 	c.spellOut(name)
 	c.spellWithSlashes(name)
 	index := len(b.script.Calls)
-	call := Call{Program: name, Path: c.words[0].text, IsLoaded: b.isLoaded, isPOSIX: b.isPOSIX}
+	call := b.newCall(name, c.syntax)
 	arguments, nested := b.readArguments(&c, &call)
+	arguments = b.cleanWords(arguments)
+	first := b.cleanWords(c.words[:1])[0]
 
-	text := c.words[0].raw
+	text := first.raw
 	if len(arguments) > 0 {
 		text += " " + joinRaw(arguments)
 	}
 	if nested != "" {
 		text += " " + nested
 	}
-	if b.isLoaded {
-		call.Text = b.flatten(text)
-	} else {
-		call.Text = b.flatten(removeLoadedCode(text))
+	call.Text = text
+	// The start of a process names a program without its folder, and a script's call of a system tool must look the same.
+	if !b.isPOSIX && (b.depth > 0 || c.syntax == powerShellSyntax) && isSystemTool(first.text) {
+		call.Text = baseName(first.text) + text[len(first.raw):]
 	}
+	if !b.isLoaded {
+		call.Text = removeLoadedCode(call.Text)
+	}
+	call.Text = b.flatten(call.Text)
 	call.Arguments = make([]string, 0, len(arguments))
 	for _, argument := range arguments {
 		if !argument.hasCode {
 			call.Arguments = append(call.Arguments, b.foldCase(argument.text))
 		}
 	}
-	call.Path = b.foldCase(call.Path)
+	call.Path = b.foldCase(first.text)
+	call.isRedirected = slices.ContainsFunc(c.outputs, func(file string) bool { return !isDocument(file) })
 	call.Inputs = c.inputs
 	written := listWrittenFiles(name, &c)
 	for _, file := range slices.Concat(c.outputs, written) {
-		call.Writes = append(call.Writes, b.foldCase(file))
+		call.Writes = append(call.Writes, b.foldCase(b.cleanPaths(file)))
 	}
 	call.IsAppending = len(call.Writes) > 0 && c.isAppending(name, written)
 	for i := range c.consumers {
@@ -230,8 +283,15 @@ func (b *builder) addCommand(c command) string {
 		call.PipedTo = append(call.PipedTo, consumer.programName())
 		call.IsOutputRun = call.IsOutputRun || consumer.runsInput()
 	}
+	b.completeKeyPath(&call)
+	b.folder = call.changeFolder(b.folder)
 	b.insertCall(min(index, len(b.script.Calls)), call)
+	b.addSavedCode(&c, &call)
 	return text + c.redirections
+}
+
+func isSystemTool(path string) bool {
+	return strings.Contains(path, `\`) && program.Describe(path).Folder == program.System && !strings.Contains(program.Name(path), ".")
 }
 
 // isAppending reports whether a command that writes files only adds to them. written are those among its arguments.
@@ -247,15 +307,18 @@ func (b *builder) foldCase(text string) string {
 	if b.isPOSIX {
 		return text
 	}
-	return strings.ToLower(restoreBrackets(text))
+	return strings.ToLower(removeEscapeCharacters(text))
 }
 
 // readArguments returns the arguments that belong to a call, which excludes mentions and the commands that it runs.
 // nested is the text of those commands.
 func (b *builder) readArguments(c *command, call *Call) (arguments []word, nested string) {
 	name := call.Program
-	if c.document != "" && b.keepsText(c, c.document) {
-		c.redirections += " << " + c.document
+	if c.document != "" {
+		// A document that is run appears as a payload, without its mentions.
+		if reader := c.unwrap(); b.keepsText(&reader, c.document) && !reader.runsInput() {
+			c.redirections += " << " + c.document
+		}
 	}
 	if c.isGenuine() {
 		if kept, ok := b.removeMentions(c, call); ok {
@@ -263,15 +326,21 @@ func (b *builder) readArguments(c *command, call *Call) (arguments []word, neste
 		}
 	}
 	if start := findWrappedCommand(name, c); start > 0 {
-		inner := c.withWords(c.words[start:])
-		inner.redirections = ""
-		inner.document = ""
-		return c.words[1:start], b.addNested(len(inner.words), func() string { return b.addCommand(inner) })
+		b.setEnvironment(c.words[1:start])
+		return c.words[1:start], b.addWrapped(c, c.words[start:])
 	}
 	if b.isPOSIX {
 		return b.readLinuxLauncher(name, c)
 	}
 	return b.readWindowsLauncher(name, c)
+}
+
+// addWrapped adds the command that a wrapper runs.
+func (b *builder) addWrapped(wrapper *command, words []word) string {
+	inner := wrapper.withWords(words)
+	inner.redirections = ""
+	inner.document = ""
+	return b.addNested(len(joinRaw(words)), func() string { return b.addCommand(inner) })
 }
 
 // maxConsumers limits the later elements of a pipeline that are considered for a command.

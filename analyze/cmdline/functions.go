@@ -1,9 +1,22 @@
 package cmdline
 
+import (
+	"slices"
+	"strings"
+)
+
 // deferredCode holds what a script only defines, and may run later.
 type deferredCode struct {
 	// functions holds a reader of the body of each function. It is nil once the function has been called.
 	functions map[string]func() string
+	// conditionalCalls holds the functions that a branch has called.
+	conditionalCalls map[string]bool
+	// callArguments are those with which the PowerShell function that is being read was called.
+	callArguments []string
+	// repeats counts how often functions and loops have been read again.
+	repeats int
+	// savedTexts holds what the script has written to files, by their names.
+	savedTexts map[string][]string
 	// data holds the strings that the script assigns or passes around, and encoded holds those that it decodes.
 	data, encoded []string
 	// evaluatesData is set if the script runs a string whose value is not known.
@@ -13,6 +26,7 @@ type deferredCode struct {
 func (b *builder) defineFunction(name string, addBody func() string) {
 	if b.functions == nil {
 		b.functions = map[string]func() string{}
+		b.conditionalCalls = map[string]bool{}
 	}
 	b.functions[name] = addBody
 }
@@ -23,12 +37,48 @@ func (b *builder) isRedefined(name string) bool {
 	return isDefined && !isLogFunction(name)
 }
 
-// callFunction adds the body of a function as started, if the script itself has defined it.
+// callFunction adds the body of a function as run, if the script itself has defined it.
 func (b *builder) callFunction(name string) {
-	if addBody := b.functions[name]; addBody != nil && !b.isLoaded {
-		b.functions[name] = nil
-		b.addPayload(b.addNested(0, addBody))
+	addBody := b.functions[name]
+	if addBody == nil || b.isDormant || b.isLoaded && b.conditionalCalls[name] {
+		return
 	}
+	if b.isLoaded {
+		b.conditionalCalls[name] = true
+		b.addNested(functionCallCost, addBody) // the definition has given the loaded text
+		return
+	}
+	b.functions[name] = nil
+	b.addPayload(b.addNested(functionCallCost, addBody))
+}
+
+// functionCallCost is what a call takes from the budget, which limits the work for functions that define functions.
+const functionCallCost = 1024
+
+// maxRepeats limits how often the functions and loops of one script are read again.
+const maxRepeats = 16
+
+// mayRepeat counts further readings, and reports whether they are within the limit.
+func (b *builder) mayRepeat(count int) bool {
+	if b.repeats+count > maxRepeats {
+		return false
+	}
+	b.repeats += count
+	return true
+}
+
+// addLoop calls add for the body of a loop. Its variable stands for all of its values at once, unless they are command lines.
+func (b *builder) addLoop(variable string, add func() string) string {
+	values := b.variables[variable]
+	if len(values) < 2 || !slices.ContainsFunc(values, isCommandLine) || !b.mayRepeat(len(values)) {
+		return add()
+	}
+	texts := make([]string, len(values))
+	for i := range values {
+		b.setVariable(variable, values[i:i+1])
+		texts[i] = add()
+	}
+	return strings.Join(texts, "; ")
 }
 
 // addEvaluatedData adds the strings that may be code. If the script runs a string of unknown value, any of its data may
@@ -39,15 +89,12 @@ func (b *builder) addEvaluatedData() {
 		syntax = posixSyntax
 	}
 	add := func(text string, isStarted bool) {
-		// Data need not be valid code, so its syntax is not held against the script.
-		wasUnparsed := b.script.Unparsed
-		addCode := func() string { return b.addNested(len(text), func() string { return b.addCode(syntax, text) }) }
+		addCode := func() string { return b.addPossibleCode(syntax, text) }
 		if isStarted {
 			b.addPayload(addCode())
 		} else {
 			b.addPayload(b.addLoaded(addCode))
 		}
-		b.script.Unparsed = wasUnparsed || b.budget < MaxBytes
 	}
 	for range maxLayers {
 		encoded := b.encoded

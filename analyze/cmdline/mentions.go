@@ -1,12 +1,12 @@
 package cmdline
 
 import (
+	"encoding/hex"
 	"path"
 	"slices"
 	"strings"
 
 	"fengsui/analyze/program"
-	"fengsui/internal/strutil"
 )
 
 var (
@@ -25,7 +25,6 @@ var (
 		"sort-object measure-object format-table format-list convertto-json")
 
 	documentExtensions = newSet(".txt .log .md .csv .out .err .json .html")
-	scriptExtensions   = newSet(".sh .bat .cmd .ps1")
 )
 
 // isDocument reports whether what is written to a file is only for people to read.
@@ -60,17 +59,20 @@ func (b *builder) removeMentions(c *command, call *Call) ([]word, bool) {
 	case b.isRedefined(name):
 		return nil, false
 	case isPrinter, fileWriters[name] && c.syntax == powerShellSyntax:
-		if b.keepsText(c, joinTexts(withoutLeadingOptions(arguments))) {
+		if b.keepsText(c, c.printedText(name)) {
 			return arguments, true
 		}
 		return keepCode(arguments), true
 	case slashSwitchPrograms[name] && !b.isPOSIX && hasAnyWord(arguments, "/?"): // it only prints its help
 		return keepCode(arguments), true
-	case commentators[name], name == "git" && hasAnyWord(arguments, "commit", "grep", "log", "tag"):
+	case commentators[name], name == "git" && hasAnyWord(arguments, "commit", "grep", "log", "tag") && arguments[0].text != "-c":
 		return keepCode(arguments), true
 	case isLogFunction(name) && c.executable == "":
 		b.data = append(b.data, joinTexts(arguments))
 		return keepCode(arguments), true
+	}
+	if name == "sed" && slices.ContainsFunc(arguments, isInPlaceOption) {
+		return b.readSedEdits(c), true
 	}
 	if kept, ok := removeInlineMentions(name, c); ok {
 		return kept, true
@@ -108,67 +110,104 @@ type textUse uint8
 const (
 	shown    textUse = iota // a person reads it
 	passedOn                // a program or a file of unknown purpose gets it
-	saved                   // it is written to a script
 	run
 )
 
+// textFlow says where the text goes that a command puts out.
+type textFlow struct {
+	use    textUse
+	files  []string
+	runner string // the program that runs it
+}
+
 // findTextUse returns what becomes of the text that a command puts out.
-func (c *command) findTextUse() textUse {
-	use := shown
+func (c *command) findTextUse() textUse { return c.followText().use }
+
+func (c *command) followText() textFlow {
+	var flow textFlow
 	name := c.programName()
 	// A program that is given a here-document need not print it.
 	if c.isCaptured || c.document != "" && name != "cat" && !fileWriters[name] && !commentators[name] {
-		use = passedOn
+		flow.use = passedOn
 	}
 	if c.document != "" && c.runsInput() {
-		return run
+		return textFlow{use: run, runner: name}
 	}
-	files := slices.Concat(c.outputs, listWrittenFiles(name, c))
+	flow.files = c.appendDestinations(nil, name)
 	for i := range c.consumers {
 		consumer := c.consumers[i].unwrap()
 		name := consumer.programName()
 		switch {
 		case consumer.runsInput():
-			return run
+			return textFlow{use: run, runner: name}
 		case !filters[name] && !fileWriters[name] && !commentators[name] && !printers[name]:
-			use = passedOn
+			flow.use = passedOn
 		}
-		files = slices.Concat(files, consumer.outputs, listWrittenFiles(name, &consumer))
+		flow.files = consumer.appendDestinations(flow.files, name)
 	}
-	for _, file := range files {
-		switch {
-		case scriptExtensions[strings.ToLower(path.Ext(file))]:
-			return saved
-		case !isDocument(file):
-			use = passedOn
-		}
+	if slices.ContainsFunc(flow.files, func(file string) bool { return !isDocument(file) || isStartupFile(file) }) {
+		flow.use = passedOn
 	}
-	return use
+	return flow
+}
+
+// appendDestinations appends the files to which a command writes its input.
+func (c *command) appendDestinations(files []string, name string) []string {
+	if name == "crontab" {
+		files = append(files, userCronTable)
+	}
+	return slices.Concat(files, c.outputs, listWrittenFiles(name, c))
 }
 
 // keepsText reports whether a text that a command puts out is more than a mention. If it is code, its calls are added.
 func (b *builder) keepsText(c *command, text string) bool {
-	use := c.findTextUse()
-	isDecoded := slices.ContainsFunc(c.consumers, func(consumer command) bool { return consumer.programName() == "base64" })
-	if isDecoded && (use == run || use == saved || c.isCaptured) {
-		text = b.decodeText(decodeBase64(text))
-		b.found |= Base64
-	}
-	addCode := func() string {
-		return b.addNested(len(text), func() string { return b.addCode(c.syntax, text) })
+	flow := c.followText()
+	decoded, isDecoded := b.decodeOutput(c, text)
+	if isDecoded {
+		text = decoded
+		if flow.use == run || c.isCaptured || slices.ContainsFunc(flow.files, isScriptFile) {
+			b.found |= Base64
+		}
 	}
 	switch {
-	case use == run, isDecoded && c.isCaptured:
-		b.addPayload(addCode())
-	case use == saved:
-		// Saved text may be in any language, so its syntax is not held against the script.
-		wasUnparsed := b.script.Unparsed
-		b.addPayload(b.addLoaded(addCode))
-		b.script.Unparsed = wasUnparsed || b.budget < MaxBytes
-	case use == shown && c.syntax == powerShellSyntax && fileWriters[c.programName()]:
-		b.data = append(b.data, text) // the script may read the file again, and run it
+	case flow.use == run && program.KindOf(flow.runner, "") == program.Interpreter:
+		b.addPayload(text)
+		b.addInlineCommands(text)
+	case flow.use == run, isDecoded && c.isCaptured:
+		b.addPayload(b.addNested(len(text), func() string { return b.addCode(syntaxOfProgram(flow.runner, c.syntax), text) }))
+	case c.isCaptured, c.syntax == powerShellSyntax && fileWriters[c.programName()]:
+		b.data = append(b.data, text) // the script may read the variable or the file again, and run it
 	}
-	return use != shown
+	for _, file := range flow.files {
+		b.saveText(file, text, c.syntax)
+	}
+	isComment := strings.HasPrefix(text, "# ") && !strings.Contains(strings.TrimSpace(text), "\n")
+	return flow.use != shown && (!isComment || len(c.consumers) > 0 || !slices.ContainsFunc(flow.files, isStartupFile))
+}
+
+// decodeOutput returns the text that results if the command or a later element of its pipeline decodes it.
+func (b *builder) decodeOutput(c *command, text string) (string, bool) {
+	for _, element := range append([]command{*c}, c.consumers...) {
+		switch name := element.programName(); {
+		case name == "base64", name == "openssl" && hasAnyWord(element.words, "base64", "-base64", "-a"):
+			return b.decodeText(decodeBase64(strings.ReplaceAll(text, "\n", ""))), true
+		case name == "xxd":
+			data, _ := hex.DecodeString(strings.Join(strings.Fields(text), "")) // a cut text yields its beginning
+			return decodePlainText(data), true
+		}
+	}
+	return text, false
+}
+
+// syntaxOfProgram returns the language that a program reads, or else usual.
+func syntaxOfProgram(name string, usual language) language {
+	switch {
+	case usual != posixSyntax && name == "cmd":
+		return cmdSyntax
+	case usual != posixSyntax && name == "powershell":
+		return powerShellSyntax
+	}
+	return usual
 }
 
 func (b *builder) addCode(syntax language, text string) string {
@@ -187,122 +226,23 @@ func (c *command) runsInput() bool {
 	switch name {
 	case "invoke-expression", "eval", "source", ".", "at", "batch":
 		return true
+	case "su", "sudo":
+		return !hasAnyWord(c.words, "-c")
 	}
 	if kind := program.KindOf(name, ""); kind != program.Shell && kind != program.Interpreter {
 		return false
 	}
+	if c.syntax == posixSyntax && program.KindOf(name, "") == program.Shell {
+		start, options := findShellOperand(c.words[1:])
+		// xargs may supply the script.
+		if start == len(c.words)-1 || strings.Contains(options, "s") || c.words[start+1].text == "{}" {
+			return true
+		}
+	}
+	if last := len(c.words) - 1; name == "powershell" && last > 1 && powerShellValueOptions[spellOutParameter(name, c.words[last-1].text)] {
+		return true
+	}
 	// With an operand, an interpreter runs that, and its input is data.
 	operands := withoutLeadingOptions(c.words[1:])
 	return len(operands) == 0 || operands[0].hasCode || hasAnyWord(c.words, "-", "-s", "/dev/stdin") || name == "cmd"
-}
-
-// splitSearch separates the patterns of a search from its other arguments. It returns false for other programs.
-func splitSearch(name string, c *command) (arguments, patterns []word, ok bool) {
-	arguments = c.words[1:]
-	isWindows := c.syntax != posixSyntax
-	var options searchOptions
-	switch {
-	case name == "grep":
-		options = grepOptions
-	case name == "select-string":
-		options = selectStringOptions
-	case isWindows && (name == "findstr" || name == "find"):
-		options = searchOptions{prefixes: "/-"}
-	case name == "journalctl":
-		options = searchOptions{prefixes: "-", pattern: grepOptions.pattern + " -g --grep", hasNoPatternOperand: true}
-	case name == "sed" && !slices.ContainsFunc(arguments, isInPlaceOption):
-		options = searchOptions{prefixes: "-", pattern: "-e --expression"}
-	case name == "awk" && !slices.ContainsFunc(arguments, canRunCommands):
-		options = searchOptions{prefixes: "-", value: "-F -v"}
-	default:
-		return nil, nil, false
-	}
-	arguments, patterns = options.split(arguments, c.isJoined)
-	if name == "select-string" {
-		arguments, patterns = moveListedPatterns(arguments, patterns)
-	}
-	return arguments, patterns, true
-}
-
-// moveListedPatterns moves the further items of a list of patterns, which Select-String's arguments are split into.
-func moveListedPatterns(all, patterns []word) (arguments, allPatterns []word) {
-	for i, w := range all {
-		isValue := i > 0 && strings.Contains(selectStringOptions.value+" ", all[i-1].text+" ") && strings.HasPrefix(all[i-1].text, "-")
-		isFile := strings.Contains(w.text, ".") && !strings.Contains(w.text, " ") && i == len(all)-1
-		if isValue || isFile || w.hasCode || strings.HasPrefix(w.text, "-") && !strings.Contains(w.text, " ") {
-			arguments = append(arguments, w)
-		} else {
-			patterns = append(patterns, w)
-		}
-	}
-	return arguments, patterns
-}
-
-func isInPlaceOption(w word) bool {
-	isCluster := strings.HasPrefix(w.text, "-") && strings.Contains(leadingWord(w.text[1:]), "i")
-	return isCluster || strings.HasPrefix(w.text, "--in-place")
-}
-
-// canRunCommands reports whether a program of awk may start commands or open connections.
-func canRunCommands(w word) bool {
-	return strings.Contains(w.text, "system") || strings.Contains(w.text, "getline") || strings.Contains(w.text, `| "`)
-}
-
-// searchOptions describes the command line of a program that searches. Its first operand is the pattern, unless an
-// option gives one.
-type searchOptions struct {
-	prefixes            string // the characters that begin an option
-	pattern, value      string // the options whose value is a pattern, and those with other values
-	hasNoPatternOperand bool
-}
-
-var (
-	grepOptions         = searchOptions{prefixes: "-", pattern: "-e --regexp", value: "-A -B -C -m -f -d -g --include --exclude"}
-	selectStringOptions = searchOptions{prefixes: "-", pattern: "-pattern", value: "-path -literalpath -context -encoding -include"}
-)
-
-func (o searchOptions) split(all []word, isJoined bool) (kept, patterns []word) {
-	lists := func(list, option string) bool { return strings.Contains(" "+list+" ", " "+option+" ") }
-	var operands []word
-	for i := 0; i < len(all); i++ {
-		w := all[i]
-		option, value, hasValue := strings.Cut(w.text, "=")
-		// A quoted word with a space is no option, even if it begins like one.
-		isOption := isOneOf(byteAt(w.text, 0), o.prefixes) && !strings.Contains(option, " ")
-		hasNext := i+1 < len(all)
-		switch {
-		case strutil.HasPrefixFold(w.text, "/c:") && o.prefixes != "-":
-			patterns = append(patterns, word{text: w.text[len("/c:"):]})
-		case !isOption, isJoined && len(operands)+len(patterns) > 0 && hasNext:
-			operands = append(operands, w)
-		case lists(o.pattern, option) && hasValue:
-			patterns = append(patterns, word{text: value})
-		case lists(o.pattern, option) && hasNext, w.text == "--" && hasNext && len(patterns) == 0:
-			i++
-			patterns = append(patterns, all[i])
-		case lists(o.value, w.text) && hasNext:
-			i++
-			kept = append(kept, w, all[i])
-		default:
-			kept = append(kept, w)
-		}
-	}
-	patternCount := 0
-	switch {
-	case o.hasNoPatternOperand || len(operands) == 0:
-	// Where the pattern ends is not known, so only a path at the very end counts as a file.
-	case isJoined:
-		patternCount = len(operands)
-		if last := operands[len(operands)-1].text; len(operands)+len(patterns) > 1 && isOneOf(byteAt(last, 0), "/~.") {
-			patternCount--
-		}
-	case len(patterns) == 0:
-		patternCount = 1
-	}
-	if patternCount > 0 {
-		pattern := operands[0]
-		pattern.text = joinTexts(operands[:patternCount])
-		patterns = append(patterns, pattern)
-	}
-	return append(kept, operands[patternCount:]...), patterns
 }

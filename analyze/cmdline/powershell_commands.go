@@ -17,7 +17,8 @@ var cmdletsByAlias = invertNames(map[string]string{
 	"start-service": "sasv", "get-wmiobject": "gwmi", "remove-wmiobject": "rwmi", "set-wmiinstance": "swmi",
 	"get-ciminstance": "gcim", "remove-ciminstance": "rcim", "new-ciminstance": "ncim", "get-command": "gcm",
 	"set-alias": "sal nal new-alias", "enter-pssession": "etsn", "new-pssession": "nsn", "import-module": "ipmo",
-	"new-psdrive": "ndr", "remove-module": "rmo",
+	"new-psdrive": "ndr", "remove-module": "rmo", "set-item": "si", "rename-item": "ren rni", "clear-itemproperty": "clp",
+	"start-job": "sajb", "set-variable": "sv",
 })
 
 const defenderParameters = "exclusionpath exclusionprocess exclusionextension exclusionipaddress " +
@@ -57,7 +58,7 @@ var parametersByCmdlet = splitValues(map[string]string{
 	"register-scheduledtask": "taskname action trigger user cimsession",
 	"enable-bitlocker":       "mountpoint passwordprotector",
 	"powershell": "command encodedcommand executionpolicy file windowstyle version noprofile noninteractive noexit " +
-		"nologo sta mta inputformat outputformat configurationname psconsolefile workingdirectory",
+		"nologo sta mta inputformat outputformat configurationname psconsolefile workingdirectory settingsfile encodedarguments",
 })
 
 func splitValues(lists map[string]string) map[string][]string {
@@ -74,7 +75,18 @@ func spellOutParameter(cmdlet, argument string) string {
 		return ""
 	}
 	name := strings.ToLower(argument[1:])
+	if cmdlet == "powershell" && len(name) > 1 {
+		name = strings.TrimPrefix(name, "-")
+	}
 	switch name {
+	case "wd":
+		name = "workingdirectory"
+	case "if":
+		name = "inputformat"
+	case "of":
+		name = "outputformat"
+	case "ea":
+		name = "erroraction"
 	case "ec":
 		name = "encodedcommand"
 	case "ep":
@@ -98,7 +110,7 @@ func (c *command) spellOut(name string) {
 	words := slices.Clone(c.words)
 	words[0].raw = name
 	for i := 1; i < len(words); i++ {
-		if parameter := spellOutParameter(name, words[i].raw); parameter != "" {
+		if parameter := spellOutParameter(name, words[i].raw); parameter != "" && !words[i].isString {
 			words[i] = word{text: parameter, raw: parameter}
 		}
 	}
@@ -138,11 +150,18 @@ func (b *builder) addPowerShellPipeline(tokens []token, use usage) string {
 	texts := make([]string, len(elements))
 	for i, element := range elements {
 		later := limitConsumers(consumers[min(i, len(consumers)):])
-		if isCommand(element) {
-			texts[i] = b.addPowerShellCommand(element, later, isCaptured && !use.isData)
-		} else {
+		addCommand := func() string { return b.addPowerShellCommand(element, later, isCaptured && !use.isData) }
+		switch {
+		case isCommand(element) && i == 1:
+			texts[i] = b.addLoop("_", addCommand)
+		case isCommand(element):
+			texts[i] = addCommand()
+		default:
 			texts[i] = b.addPipedExpression(element, usage{isData: use.isData, consumers: later}, i < len(elements)-1)
 		}
+	}
+	if len(elements) > 1 {
+		delete(b.variables, "_")
 	}
 	return strings.Join(texts, " | ")
 }
@@ -161,7 +180,10 @@ func (b *builder) addPipedExpression(tokens []token, use usage, isPiped bool) st
 	}
 	printer.words = newWords([]string{"write-output"})
 	printer.consumers = use.consumers
-	constants, _ := b.listConstants(tokens)
+	constants, isConstant := b.listConstants(tokens)
+	if isConstant && len(use.consumers) > 0 && use.consumers[0].programName() == "foreach-object" {
+		b.setVariable("_", constants)
+	}
 	use.isData = !b.keepsText(&printer, strings.Join(constants, "\n"))
 	if len(printer.outputs) > 0 {
 		b.addCommand(printer)
@@ -170,6 +192,10 @@ func (b *builder) addPipedExpression(tokens []token, use usage, isPiped bool) st
 }
 
 func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCaptured bool) string {
+	// A block that is called is no program.
+	if len(tokens) == 2 && tokens[1].isBlock() && (tokens[0].text == "&" || tokens[0].text == ".") {
+		return tokens[0].text + b.addGroup(&tokens[1], usage{isData: true, consumers: consumers})
+	}
 	literal := b.readPowerShellCommand(tokens, nil)
 	literal.consumers = consumers
 	literal.isCaptured = isCaptured
@@ -180,16 +206,31 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 	c.consumers = consumers
 	c.isCaptured = isCaptured
 	if name == "set-alias" && len(c.words) > 1 {
+		values := BindParameters(textsOf(c.words[1:]), "name", "value")
+		b.setVariable("alias:"+strings.ToLower(values[0]), values[1:])
 		// An alias can make any command run its arguments.
 		for _, argument := range c.words[1:] {
 			b.defineFunction(strings.ToLower(argument.text), nil)
 			b.evaluatesData = b.evaluatesData || cmdletsByAlias[strings.ToLower(argument.text)] == "invoke-expression"
 		}
 	}
+	if name == "set-variable" || name == "new-variable" {
+		values := BindParameters(textsOf(c.words[1:]), "name", "value")
+		b.setVariable(strings.ToLower(values[0]), values[1:])
+	}
 	if name == "where-object" {
 		c.words = b.removeCompared(c.words)
 	}
-	b.callFunction(name)
+	if b.functions[name] != nil && len(c.words) > 0 {
+		b.callArguments = textsOf(c.words[1:])
+		b.callFunction(name)
+		b.callArguments = nil
+	}
+	if blockRunners[name] {
+		for _, argument := range c.words[1:] {
+			b.callFunction(strings.ToLower(argument.text))
+		}
+	}
 	operator := ""
 	if tokens[0].is(symbolToken, "&") || tokens[0].is(wordToken, ".") {
 		operator = tokens[0].text
@@ -200,6 +241,9 @@ func (b *builder) addPowerShellCommand(tokens []token, consumers []command, isCa
 	}
 	return operator + b.addCommand(c)
 }
+
+// blockRunners run a block that they are given in a variable.
+var blockRunners = newSet("invoke-command start-job start-threadjob foreach-object measure-command powershell")
 
 // removeCompared moves the values in "Where-Object Name -eq value" to the script's patterns.
 func (b *builder) removeCompared(words []word) []word {
@@ -237,6 +281,11 @@ func (b *builder) readPowerShellCommand(tokens []token, arguments *usage) comman
 			c.words = append(c.words, b.readArgument(tokens[:length], arguments)...)
 		}
 		tokens = tokens[length:]
+	}
+	if len(c.words) > 0 && len(b.functions) > 0 {
+		if target, ok := b.lookUpVariable("alias:" + strings.ToLower(c.words[0].text)); ok {
+			c.words[0] = newPowerShellWord(target[0])
+		}
 	}
 	return c
 }
@@ -277,8 +326,12 @@ func (b *builder) readArgument(tokens []token, use *usage) []word {
 		words := make([]word, len(constants))
 		for i, text := range constants {
 			words[i] = newPowerShellWord(text)
+			words[i].isString = first.kind != variableToken || first.text[0] != '@'
 		}
 		return words
+	}
+	if value, ok := b.lookUpMember(tokens); ok {
+		return []word{newPowerShellWord(value)}
 	}
 	hasCode := slices.ContainsFunc(tokens, func(t token) bool { return t.kind == groupToken || hasGroup(t.children) })
 	switch {
@@ -308,55 +361,28 @@ func (b *builder) readArgument(tokens []token, use *usage) []word {
 	return []word{newPowerShellWord(text.String())}
 }
 
+// lookUpMember returns the value of $table.key, and the program that (Get-Command name) finds.
+func (b *builder) lookUpMember(tokens []token) (string, bool) {
+	first := &tokens[0]
+	if inner := first.children; len(inner) == 2 && (inner[0].is(wordToken, "get-command") || inner[0].is(wordToken, "gcm")) {
+		return inner[1].text, len(tokens) == 1 && inner[1].children == nil
+	}
+	if len(tokens) != 2 || first.kind != variableToken || !strings.HasPrefix(tokens[1].text, ".") {
+		return "", false
+	}
+	words := b.variables[variableName(first)]
+	key := "-" + tokens[1].text[1:]
+	i := slices.IndexFunc(words, func(text string) bool { return strings.EqualFold(text, key) })
+	if i < 0 || i+1 == len(words) || !b.spend(len(words[i+1])) {
+		return "", false
+	}
+	return words[i+1], true
+}
+
 func newPowerShellWord(text string) word {
 	w := word{text: text, raw: text, isUnknown: strings.Contains(text, "$") && !isBoolean(text)}
 	if strings.ContainsAny(text, " \n") {
 		w.raw = `"` + text + `"`
 	}
 	return w
-}
-
-var powerShellValueOptions = newSet("-executionpolicy -windowstyle -version -inputformat -outputformat " +
-	"-configurationname -psconsolefile -workingdirectory")
-
-// readPowerShellArguments adds what powershell.exe is given to run. Its results are those of readArguments.
-func (b *builder) readPowerShellArguments(all []word) (arguments []word, nested string) {
-	arguments = slices.Clone(all)
-	for i := 0; i < len(all); i++ {
-		option := spellOutParameter("powershell", all[i].text)
-		if option != "" {
-			arguments[i].text = option
-		}
-		switch {
-		case option == "-file":
-			return arguments, ""
-		case option == "-encodedcommand" && i+1 < len(all):
-			i++
-			if code := decodeUTF16(decodeBase64(all[i].text)); code != "" {
-				b.found |= Encoded
-				b.addPayload(b.addNested(len(code), func() string { return b.addPowerShell(code) }))
-			}
-		case option == "-command":
-			return arguments[:i+1], b.addPowerShellWords(all[i+1:])
-		case powerShellValueOptions[option]:
-			i++
-		case option == "" && !isOneOf(byteAt(all[i].text, 0), "-/"):
-			return arguments[:i], b.addPowerShellWords(all[i:])
-		}
-	}
-	return arguments, ""
-}
-
-// addPowerShellWords reads the code at the end of powershell.exe's command line.
-func (b *builder) addPowerShellWords(words []word) string {
-	parts := make([]string, len(words))
-	for i, w := range words {
-		// Windows removes the double quotes. They are kept around a plain value, which is what its author meant.
-		parts[i] = w.raw
-		if i == 0 && strings.HasPrefix(w.raw, `"`) || strings.ContainsAny(w.text, ";|") && strings.HasPrefix(w.raw, `"`) {
-			parts[i] = w.text
-		}
-	}
-	code := strings.Join(parts, " ")
-	return b.addNested(len(code), func() string { return b.addPowerShell(code) })
 }

@@ -43,23 +43,40 @@ type Call struct {
 	IsOutputRun bool
 	// IsAppending is set if the call adds to the files that it writes, and empties none.
 	IsAppending bool
+	// IsConditional is set for a loaded call that only a condition of unknown value may keep from running. It is not set in
+	// a function that nothing calls.
+	IsConditional bool
+	// IsScheduled is set for a call in text that is written to a place from which the system runs it, such as a cron table.
+	IsScheduled bool
 
-	isPOSIX bool
+	syntax       language
+	isPOSIX      bool
+	isRedirected bool // its output goes to a file
 }
 
 // ParseWindowsProcess parses the command line of a Windows process. name is its program's name. executable is that
 // program's path, or "" if it is unknown.
 func ParseWindowsProcess(name, executable, arguments string) Script {
+	return parseWindowsProcess(name, executable, arguments, false)
+}
+
+// ParseHostApplication is like [ParseWindowsProcess] for the command line in PowerShell's own logs. PowerShell has split
+// that line and joined it again, so its quotes belong to the code.
+func ParseHostApplication(name, executable, arguments string) Script {
+	return parseWindowsProcess(name, executable, arguments, true)
+}
+
+func parseWindowsProcess(name, executable, arguments string, isJoined bool) Script {
 	b := newBuilder(false)
 	line := b.revealCmdLine(name + " " + arguments)
 	// The program's name may have spaces, so it is not read from the line.
 	words := []word{{text: name, raw: name}}
 	if rest, ok := strings.CutPrefix(line, name); ok {
-		words = append(words, splitWindowsWords(rest)...)
+		words = append(words, splitWindowsArguments(name, rest)...)
 	} else {
-		words = splitWindowsWords(line)
+		words = splitWindowsLine(line)
 	}
-	c := command{syntax: cmdSyntax, words: withoutErrorRedirection(words), executable: executable}
+	c := command{syntax: cmdSyntax, words: withoutErrorRedirection(words), executable: executable, isJoined: isJoined}
 	return b.finish(name+" "+arguments, b.addCommand(c))
 }
 
@@ -100,9 +117,15 @@ func ParseLinuxProcess(executable string, arguments []string) Script {
 // ParseLinuxLine is like [ParseLinuxProcess] for a log that has joined the arguments with spaces.
 func ParseLinuxLine(executable, line string) Script {
 	b := newBuilder(true)
+	if strings.Contains(line, "#0") {
+		line = syslogEscapes.Replace(line)
+	}
 	c := command{words: withoutErrorRedirection(splitJoinedWords(truncate(line))), executable: executable, isJoined: true}
 	return b.finish(line, b.addCommand(c))
 }
+
+// syslogEscapes restores the white space that sudo and rsyslog write in octal.
+var syslogEscapes = strings.NewReplacer("#012", "\n", "#011", "\t", "#015", "\r", "#040", " ")
 
 // These bytes enclose loaded code in the text that the parsers return. They are removed from all input.
 const (
@@ -119,12 +142,19 @@ type builder struct {
 	isPOSIX bool
 	depth   int
 	// isLoaded is set while a function or a branch is read.
-	isLoaded  bool
-	isPartial bool
-	isInCmd   bool
-	seenCalls map[callKey]bool
-	payloads  []string            // the texts of decoded code
-	variables map[string][]string // the words of each variable whose value is known
+	isLoaded bool
+	// isDormant is set while loaded code is read that nothing is known to reach.
+	isDormant   bool
+	isScheduled bool
+	isPartial   bool
+	seenCalls   map[callKey]bool
+	payloads    []string            // the texts of decoded code
+	variables   map[string][]string // the words of each variable whose value is known
+	// uncertainVariables holds those that have had several values, or that were set in a branch.
+	uncertainVariables map[string]bool
+
+	// folder is the one to which the script has changed, and openedKey the registry key that it has last opened through .NET.
+	folder, openedKey string
 
 	// skipsSubstitutions is set while the words of a command are only looked at.
 	skipsSubstitutions bool
@@ -135,8 +165,9 @@ type builder struct {
 }
 
 type callKey struct {
-	text, context         string
-	isLoaded, isAppending bool
+	argumentCount                                     int
+	text, context                                     string
+	isLoaded, isConditional, isScheduled, isAppending bool
 }
 
 func newBuilder(isPOSIX bool) *builder {
@@ -180,6 +211,14 @@ func removeLoadedCode(text string) string {
 
 // addLoaded calls add, and marks what it reads as loaded.
 func (b *builder) addLoaded(add func() string) string {
+	wasDormant := b.isDormant
+	b.isDormant = true
+	defer func() { b.isDormant = wasDormant }()
+	return b.addConditional(add)
+}
+
+// addConditional is like addLoaded for a branch whose condition is not known.
+func (b *builder) addConditional(add func() string) string {
 	wasLoaded := b.isLoaded
 	b.isLoaded = true
 	text := add()
@@ -209,7 +248,11 @@ func (b *builder) addPayload(text string) {
 func (b *builder) setVariable(name string, words []string) {
 	if b.variables == nil {
 		b.variables = map[string][]string{}
+		b.uncertainVariables = map[string]bool{}
 	}
+	previous, wasSet := b.variables[name]
+	isChanged := wasSet && !slices.Equal(previous, words)
+	b.uncertainVariables[name] = isChanged || b.isLoaded || len(words) > 1
 	b.variables[name] = words
 }
 
@@ -238,9 +281,17 @@ func (b *builder) flatten(text string) string {
 	if b.isPOSIX {
 		b.lastFlattened = NormalizeUnix(text)
 	} else {
-		b.lastFlattened = flattenWords(strings.ToLower(truncate(restoreBrackets(text))))
+		b.lastFlattened = flattenWords(strings.ToLower(truncate(removeEscapeCharacters(text))))
 	}
 	return b.lastFlattened
+}
+
+// newCall returns a call that stands in the code that is being read.
+func (b *builder) newCall(name string, syntax language) Call {
+	return Call{
+		Program: name, IsLoaded: b.isLoaded, IsConditional: b.isLoaded && !b.isDormant, IsScheduled: b.isScheduled,
+		syntax: syntax, isPOSIX: b.isPOSIX,
+	}
 }
 
 // insertCall adds a call at an index, unless the script has the same call already.
@@ -265,7 +316,10 @@ func (b *builder) insertCall(index int, call Call) {
 
 func (c *Call) key() callKey {
 	context := slices.Concat(c.Patterns, c.Writes, c.Inputs, c.PipedTo)
-	return callKey{text: c.Text, context: strings.Join(context, "\x00"), isLoaded: c.IsLoaded, isAppending: c.IsAppending}
+	return callKey{
+		argumentCount: len(c.Arguments), text: c.Text, context: strings.Join(context, "\x00"),
+		isLoaded: c.IsLoaded, isConditional: c.IsConditional, isScheduled: c.IsScheduled, isAppending: c.IsAppending,
+	}
 }
 
 // finish returns the script. source is the input, and text is what parsing has returned for it.
@@ -286,6 +340,8 @@ func (b *builder) finish(source, text string) Script {
 	return b.script
 }
 
+var leadingKeywords = newSet("if then elif else do while until !")
+
 // addUnparsed reads a text without regard to its syntax, so that a fault in the syntax hides nothing. Whatever follows a
 // separator or a quote counts as a call.
 func (b *builder) addUnparsed(source string) string {
@@ -304,6 +360,17 @@ func (b *builder) addUnparsed(source string) string {
 	for _, separators := range []string{";|&(){}\n", ";|&(){}\n`#\"'"} {
 		for piece := range strings.FieldsFuncSeq(text, func(r rune) bool { return strings.ContainsRune(separators, r) }) {
 			c.words = splitJoinedWords(piece)
+			for len(c.words) > 0 && leadingKeywords[c.words[0].text] {
+				c.words = c.words[1:]
+			}
+			b.addCommand(c)
+		}
+	}
+	// If a log has removed the line breaks, a comment may end at any word.
+	if _, comment, ok := strings.Cut(text, "# "); ok && !strings.Contains(text, "\n") {
+		words := splitJoinedWords(strings.TrimRight(comment, `}" `))
+		for i := range min(len(words), maxArguments) {
+			c.words = words[i:min(len(words), i+maxArguments)]
 			b.addCommand(c)
 		}
 	}

@@ -14,7 +14,9 @@ type shellOutput struct {
 }
 
 // addShell reads a script of a POSIX shell.
-func (b *builder) addShell(text string) string {
+func (b *builder) addShell(text string) string { return b.addShellWithOutput(text, shellOutput{}) }
+
+func (b *builder) addShellWithOutput(text string, output shellOutput) string {
 	text = b.prepare(text)
 	// The parser recurses for each bracket, so a text with absurdly many is not given to it.
 	if strings.Count(text, "(")+strings.Count(text, "{") > maxCalls/4 {
@@ -23,10 +25,20 @@ func (b *builder) addShell(text string) string {
 	}
 	file, err := syntax.NewParser().Parse(strings.NewReader(text), "")
 	if err != nil {
+		// A shell runs the statements before the fault.
+		if file != nil {
+			b.addStatements(file.Stmts[:max(len(file.Stmts)-1, 0)], output)
+		}
+		// It may also understand a line that the parser does not, and go on.
+		if strings.Contains(text, "\n") {
+			for line := range strings.SplitSeq(text, "\n") {
+				b.addNested(len(line), func() string { return b.addShell(line) })
+			}
+		}
 		b.script.Unparsed = true
 		return text
 	}
-	return b.addStatements(file.Stmts, shellOutput{})
+	return b.addStatements(file.Stmts, output)
 }
 
 func (b *builder) addStatements(statements []*syntax.Stmt, output shellOutput) string {
@@ -48,6 +60,9 @@ func (b *builder) addStatement(statement *syntax.Stmt, output shellOutput) strin
 	if statement.Cmd == nil {
 		return b.addCommand(c)
 	}
+	if c.document != "" {
+		b.data = append(b.data, c.document) // a loop may run the lines that it reads
+	}
 	// The commands of a compound statement write to its files.
 	if len(c.outputs) > 0 {
 		writer := command{words: newWords([]string{"cat"}), outputs: c.outputs}
@@ -59,7 +74,13 @@ func (b *builder) addStatement(statement *syntax.Stmt, output shellOutput) strin
 
 func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 	add := func(statements []*syntax.Stmt) string { return b.addStatements(statements, output) }
-	addBranch := func(statements []*syntax.Stmt) string { return b.addLoaded(func() string { return add(statements) }) }
+	// isReached says whether all earlier branches of an if or a case are passed over.
+	isReached := always
+	addBranch := func(test truth, statements []*syntax.Stmt) string {
+		condition := min(isReached, test)
+		isReached = min(isReached, -test)
+		return b.addBranch(condition, func() string { return add(statements) })
+	}
 	switch node := node.(type) {
 	case *syntax.BinaryCmd:
 		return b.addBinary(node, output)
@@ -72,30 +93,48 @@ func (b *builder) addCompound(node syntax.Command, output shellOutput) string {
 	case *syntax.ForClause:
 		if loop, ok := node.Loop.(*syntax.WordIter); ok {
 			b.setVariable(loop.Name.Value, textsOf(b.expandWords(loop.Items, nil)))
+			return b.addLoop(loop.Name.Value, func() string { return add(node.Do) })
 		}
 		return add(node.Do)
 	case *syntax.IfClause:
 		text := ""
 		for clause := node; clause != nil; clause = clause.Else {
-			text += add(clause.Cond) + "; " + addBranch(clause.Then) + "; "
+			test := max(b.evaluateShell(clause.Cond), truthOf(len(clause.Cond) == 0))
+			text += add(clause.Cond) + "; " + addBranch(test, clause.Then) + "; "
 		}
 		return text
 	case *syntax.CaseClause:
 		text := b.addSubstitutions(node.Word)
+		subject := strings.Join(b.listShellConstants(node.Word), " ")
 		for _, item := range node.Items {
-			text += addBranch(item.Stmts) + "; "
+			text += addBranch(matchCase(subject, b.listShellConstants(item.Patterns...)), item.Stmts) + "; "
 		}
 		return text
 	case *syntax.FuncDecl:
+		if list, ok := node.Body.Cmd.(*syntax.BinaryCmd); ok {
+			return b.addBinary(moveDefinitionIntoList(node, list), output)
+		}
 		body := []*syntax.Stmt{node.Body}
 		if node.Name != nil {
 			b.defineFunction(node.Name.Value, func() string { return add(body) })
 		}
-		return addBranch(body)
+		return b.addLoaded(func() string { return add(body) })
 	case *syntax.DeclClause:
 		return node.Variant.Value + " " + b.addAssignments(node.Args)
 	}
 	return b.addSubstitutions(node)
+}
+
+// moveDefinitionIntoList corrects the parser, which takes all of "{ a; } && b" for the body in "f() { a; } && b". It returns
+// a copy of the list, whose first element is the definition.
+func moveDefinitionIntoList(definition *syntax.FuncDecl, list *syntax.BinaryCmd) *syntax.BinaryCmd {
+	corrected := *list
+	if inner, ok := list.X.Cmd.(*syntax.BinaryCmd); ok {
+		corrected.X = &syntax.Stmt{Cmd: moveDefinitionIntoList(definition, inner)}
+	} else {
+		corrected.X = &syntax.Stmt{Cmd: &syntax.FuncDecl{Name: definition.Name, Body: list.X}}
+	}
+	return &corrected
 }
 
 // addSubstitutions adds the statements inside a node that has no other effect, such as a test.
@@ -170,7 +209,7 @@ func (b *builder) readRedirections(statement *syntax.Stmt, c *command) {
 		case redirection.Op == syntax.WordHdoc:
 			c.document = target
 		case redirection.Hdoc != nil:
-			c.document = joinTexts(b.expandWord(redirection.Hdoc, nil))
+			c.document = b.expandDocument(redirection)
 		case strings.HasSuffix(operator, "&") && len(target) == 1: // it joins two streams
 			c.addRedirection(operator+target, "")
 		default:
@@ -179,15 +218,50 @@ func (b *builder) readRedirections(statement *syntax.Stmt, c *command) {
 	}
 }
 
+var documentEscapes = strings.NewReplacer(`\\`, `\`, `\$`, `$`, "\\`", "`")
+
+// expandDocument returns the text of a here-document. Nothing in it is expanded if its delimiter is quoted.
+func (b *builder) expandDocument(redirection *syntax.Redirect) string {
+	if delimiter := redirection.Word.Lit(); delimiter == "" || strings.Contains(delimiter, `\`) {
+		return redirection.Hdoc.Lit()
+	}
+	var out strings.Builder
+	for _, part := range redirection.Hdoc.Parts {
+		if literal, ok := part.(*syntax.Lit); ok {
+			out.WriteString(documentEscapes.Replace(literal.Value))
+		} else {
+			out.WriteString(b.expandParts([]syntax.WordPart{part}, true, nil, &word{}))
+		}
+	}
+	return strings.ReplaceAll(out.String(), wordBreak, " ")
+}
+
 func (b *builder) addShellCall(call *syntax.CallExpr, c command) string {
 	assignments := b.addAssignments(call.Assigns)
 	if len(call.Args) > 0 {
 		c.words = b.expandWord(call.Args[0], []command{{words: newWords([]string{"eval"})}})
 		// The output of a substitution goes to the program.
 		c.words = append(c.words, b.expandWords(call.Args[1:], []command{{words: c.words}})...)
-		b.callFunction(c.programName())
+		if len(c.words) > 0 && b.functions[c.words[0].text] != nil {
+			b.callShellFunction(c.words)
+		}
+		if len(c.words) > 2 && c.words[0].text == "set" && c.words[1].text == "--" {
+			b.setParameters(c.words[1:])
+		}
 	}
 	return strings.TrimSpace(assignments + " " + b.addCommand(c))
+}
+
+// callShellFunction reads a function of the script with the parameters of a call.
+func (b *builder) callShellFunction(words []word) {
+	name := words[0].text
+	addBody := b.functions[name]
+	b.setParameters(words)
+	b.callFunction(name)
+	// A later call may have other parameters.
+	if len(words) > 1 && b.mayRepeat(1) {
+		b.functions[name] = addBody
+	}
 }
 
 // addAssignments remembers the values of variables. A value is data until it is used, so it is left out of the text,
@@ -207,9 +281,24 @@ func (b *builder) addAssignments(assignments []*syntax.Assign) string {
 			}
 		}
 		name := assignment.Name.Value
-		delete(b.variables, name)
+		isUncertain := slices.ContainsFunc(words, func(w word) bool { return w.isUncertain })
+		if assignment.Value != nil && len(keepCode(words)) == 0 {
+			previous := ""
+			if assignment.Append {
+				values, _ := b.lookUpVariable(name)
+				previous = strings.Join(values, " ")
+			}
+			words = newWords([]string{previous + joinTexts(words)})
+		}
+		if len(keepCode(words)) > 0 {
+			b.setVariable(name, nil)
+		}
+		if name == "PROMPT_COMMAND" {
+			b.addPayload(b.addPossibleCode(posixSyntax, joinTexts(words)))
+		}
 		if len(keepCode(words)) == 0 && !assignment.Naked {
 			b.setVariable(name, textsOf(words))
+			b.uncertainVariables[name] = b.uncertainVariables[name] || isUncertain
 			b.data = append(b.data, joinTexts(words))
 		}
 		if !strings.HasPrefix(name, "HIST") && !strings.HasPrefix(name, "LD_") {
@@ -218,117 +307,4 @@ func (b *builder) addAssignments(assignments []*syntax.Assign) string {
 		texts = append(texts, name+"="+joinTexts(words))
 	}
 	return strings.Join(texts, " ")
-}
-
-func (b *builder) expandWords(nodes []*syntax.Word, consumers []command) []word {
-	var words []word
-	for _, node := range nodes {
-		words = append(words, b.expandWord(node, consumers)...)
-	}
-	return words
-}
-
-// wordBreak stands where an expansion splits a word.
-const wordBreak = "\x00"
-
-// expandWord returns the words that a node gives. consumers get the output of its substitutions.
-func (b *builder) expandWord(node *syntax.Word, consumers []command) []word {
-	if node == nil {
-		return nil
-	}
-	// An attacker who may not use spaces writes {base64,-d}.
-	if text := node.Lit(); len(text) > 2 && text[0] == '{' && text[len(text)-1] == '}' && strings.Contains(text, ",") {
-		return newWords(strings.Split(text[1:len(text)-1], ","))
-	}
-	var w word
-	text := b.expandParts(node.Parts, false, consumers, &w)
-	var words []word
-	for part := range strings.SplitSeq(text, wordBreak) {
-		if part != "" || !strings.Contains(text, wordBreak) {
-			w.text, w.raw = part, part
-			words = append(words, w)
-		}
-	}
-	return words
-}
-
-var shellEscapes = strings.NewReplacer(`\\`, `\`, `\`, "")
-
-// expandParts returns the text of the parts of a word, and sets the flags of w.
-func (b *builder) expandParts(parts []syntax.WordPart, isQuoted bool, consumers []command, w *word) string {
-	var out strings.Builder
-	substitute := func(opening string, statements []*syntax.Stmt) {
-		w.hasCode = true
-		if !b.skipsSubstitutions {
-			out.WriteString(opening + b.addStatements(statements, shellOutput{consumers, true}) + ")")
-		}
-	}
-	for _, part := range parts {
-		switch part := part.(type) {
-		case *syntax.Lit:
-			out.WriteString(unescapeShell(part.Value, isQuoted))
-		case *syntax.SglQuoted:
-			out.WriteString(unquoteSingle(part))
-		case *syntax.DblQuoted:
-			out.WriteString(b.expandParts(part.Parts, true, consumers, w))
-		case *syntax.CmdSubst:
-			substitute("$(", part.Stmts)
-		case *syntax.ProcSubst:
-			substitute(part.Op.String(), part.Stmts)
-		case *syntax.ParamExp:
-			out.WriteString(b.expandParameter(part, isQuoted, w))
-		}
-	}
-	return out.String()
-}
-
-var quotedShellEscapes = strings.NewReplacer(`\\`, `\`, `\"`, `"`, `\$`, `$`, "\\`", "`")
-
-func unescapeShell(text string, isQuoted bool) string {
-	switch {
-	case !strings.Contains(text, `\`):
-		return text
-	case isQuoted:
-		return quotedShellEscapes.Replace(text)
-	}
-	return shellEscapes.Replace(text)
-}
-
-// unquoteSingle returns the value of '…', or of $'…' with its escapes in hexadecimal.
-func unquoteSingle(part *syntax.SglQuoted) string {
-	if !part.Dollar {
-		return part.Value
-	}
-	var out strings.Builder
-	for i, piece := range strings.Split(part.Value, `\x`) {
-		if code, ok := ParseNumber("0x" + piece[:min(len(piece), 2)]); ok && i > 0 && code >= ' ' {
-			out.WriteByte(byte(code))
-			piece = piece[min(len(piece), 2):]
-		}
-		out.WriteString(piece)
-	}
-	return out.String()
-}
-
-func (b *builder) expandParameter(part *syntax.ParamExp, isQuoted bool, w *word) string {
-	if part.Param == nil {
-		return ""
-	}
-	name := part.Param.Value
-	if name == "IFS" {
-		return wordBreak
-	}
-	words, ok := b.lookUpVariable(name)
-	if !ok {
-		w.isUnknown = true
-		if !b.skipsSubstitutions {
-			b.addSubstitutions(part)
-		}
-		return "$" + name
-	}
-	text := strings.Join(words, " ")
-	if isQuoted && len(words) < 2 {
-		return text
-	}
-	return strings.ReplaceAll(text, " ", wordBreak)
 }

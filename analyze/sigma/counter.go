@@ -25,6 +25,10 @@ type Finding struct {
 	// IsRoutine is set for routine administration, which is of level low whatever the rule's level.
 	IsRoutine     bool
 	commandDigest string // see alert.LabelCommandDigest
+
+	source          codeSource // unknown if the actor is odd
+	isLikelyRun     bool       // it stands in a branch, but in code that is written to be run once
+	isLeftOutOfSums bool
 }
 
 // Counter holds the state of a rule set's correlations, the rules that count the matches of other rules within a time
@@ -49,12 +53,19 @@ func (s *Set) NewCounter() *Counter {
 
 // Find calls found for each rule that e matches on its own, and for each correlation that e completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
+	var forSums []Finding
+	isSingleAct := true
 	ev.evaluate(e, func(r int32) {
 		// r is an index into ev.m, which holds the rules for the event's log source. A Silent rule reports no findings
 		// of its own and only feeds correlations. A rule with a Window is a correlation.
 		matched := ev.m.rules[r]
 		if !matched.Silent && matched.Window == nil {
-			found(ev.NewFinding(matched, e))
+			f := ev.NewFinding(matched, e)
+			found(f)
+			if matched.AddsUp() {
+				forSums = append(forSums, f)
+				isSingleAct = isSingleAct && isOneAct(ev.activity)
+			}
 		}
 		// Count the current event (ev.e) in the correlations that this rule feeds.
 		if inputs := ev.m.inputs[r]; len(inputs) > 0 {
@@ -64,6 +75,9 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
+	if len(forSums) > 0 {
+		c.addUp(forSums, isSingleAct, found)
+	}
 }
 
 // Repeats returns how many events a log stands for: its event.count, as in "message repeated 5 times", or else 1.

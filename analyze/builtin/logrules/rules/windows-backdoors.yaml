@@ -26,12 +26,13 @@ description: The page runs code for whoever requests it. Unless the site was bei
 description_zh: 任何人访问该页面都会触发其中的代码。如果当时没有发布网站，它就是网页后门。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1505.003]
 logsource: {product: windows, category: activity}
 detection:
   page: {Activity: file_write, Path|endswith: [.asp, .aspx, .ashx, .asmx, .php, .jsp, .jspx]}
   command_in_site:
-    Program: [cmd, powershell, pwsh, certutil, curl, bitsadmin, wscript, cscript]
+    Program: [cmd, powershell, xcopy, pwsh, certutil, curl, bitsadmin, wscript, cscript]
     Path|contains: [\wwwroot\, \webapps\, \htdocs\, \www\, \httpproxy\, \clientaccess\, \template\layouts\]
   java_upload: {Program: [java, javaw, 'tomcat*'], Path|contains: [\upload, \attach, \images\, \static\, \css\, \js\]}
   echoed: {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[ %?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}

@@ -29,7 +29,14 @@ detection:
   - Arguments|all: [-server, -vkey]
   - Arguments|all: [-connect, -ignore-cert]
   - {EventID: [1, 4688], Program: [frpc, ngrok, chisel, htran, lcx]}
-  ssh: {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
+  - {Tool|startswith: qemu-system, Arguments|contains: 'connect=', Arguments: -nographic}
+  - {Arguments|all: [tunnel, --accept-server-license-terms]}
+  - {Arguments|all: [tunnel, run, --token]}
+  - {Tool: [3proxy, frps, wstunnel, rathole, iodine, pingtunnel, neoreg, suo5]}
+  - {Tool: nc, Arguments|re: '^(-[knvu]*l[knvup]*|--listen)$'}
+  ssh:
+  - {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
+  - {Tool: [ssh, plink], Arguments|all: [-n], Arguments|re: '^-d=(\S+:)?\d+$'}
   condition: proxy or netsh or tool or ssh
 ---
 name: windows-tunnel-service
@@ -44,7 +51,8 @@ logsource: {product: windows, category: dns_query}
 detection:
   service:
     QueryName|endswith: [.ngrok.io, .ngrok.com, .ngrok-agent.com, .ngrok-free.app, .trycloudflare.com, .argotunnel.com, .devtunnels.ms, .cpolar.cn,
-      .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .onion, .tor2web.org]
+      .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .ngrok.app, .loca.lt, .localto.net,
+      .localtonet.com, .pinggy.io, .pagekite.me, .btunnel.co.in, .tunnels.api.visualstudio.com, .onion, .tor2web.org]
   browser: {Image|endswith: [\chrome.exe, \msedge.exe, \firefox.exe, \iexplore.exe, \360se.exe, \360chrome.exe, \QQBrowser.exe]}
   condition: service and not browser
 ---
@@ -56,9 +64,13 @@ description_zh: Tor 会隐藏流量去向，恶意程序用它连接控制端，
 level: medium
 proves: none
 tags: [attack.t1090.003]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
-  started: [{Program: [tor, obfs4proxy, lyrebird]}, {ProgramPath|contains: \tor browser\}]
+  started:
+  - {Activity: process_creation, Program: &tools [tor, obfs4proxy, lyrebird]}
+  - {Tool: *tools}
+  - {Activity: process_creation, ProgramPath|contains: \tor browser\}
+  - {Tool: [curl, wget], Arguments|re: '\.onion([:/]|$)'}
   condition: started
 ---
 name: windows-reverse-shell
@@ -88,7 +100,9 @@ tags: [attack.t1071, attack.t1055]
 logsource: {product: windows, category: network_connection}
 detection:
   outgoing: {Initiated: 'true', DestinationIp|contains: .}
-  quiet: {Image|endswith: [\winlogon.exe, \csrss.exe, \wininit.exe, \smss.exe, \dwm.exe, \userinit.exe, \wscript.exe, \cscript.exe, \wmic.exe, \gpupdate.exe]}
+  quiet:
+  - {Image|endswith: [\winlogon.exe, \csrss.exe, \wininit.exe, \smss.exe, \dwm.exe, \userinit.exe, \wscript.exe, \cscript.exe, \wmic.exe, \gpupdate.exe]}
+  - {Image|contains: [':\Users\Public\', ':\PerfLogs\', ':\Windows\Tasks\', \$Recycle.Bin\, ':\Windows\Fonts\']}
   web_user: {Image|endswith: [\powershell.exe, \pwsh.exe, \rundll32.exe, \dllhost.exe, \msbuild.exe, \explorer.exe, \lsass.exe, \werfault.exe]}
   usual_port: {DestinationPort: [21, 25, 53, 80, 88, 135, 389, 443, 445, 465, 587, 636, 3268, 5985, 5986, 9389]}
   dynamic_rpc: {DestinationPort|gte: 49152}
@@ -149,8 +163,9 @@ description_zh: 该软件被静默安装、通过命令设置口令，或由服�
 level: high
 proves: backdoor victim:suspicious
 tags: [attack.t1219]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
+  started: [{Activity: process_creation}, {CommandSource: process}]
   tool:
   - Command|re: '^\S*(sunlogin|awesun|todesk|anydesk|rustdesk|teamviewer|gotohttp|raylink|meshagent|rutserv)'
   - Product|contains: [Sunlogin, 向日葵, ToDesk, AnyDesk, RustDesk, GotoHTTP]
@@ -161,7 +176,7 @@ detection:
   - ParentProgram: [wscript, mshta, rundll32]
   - Image|contains: [\Users\Public\, \PerfLogs\, \inetpub\, \wwwroot\, \webapps\]
   support_client: {Program: client32, Image|contains: [\AppData\, \ProgramData\, \Users\Public\]}
-  condition: (tool and covert) or support_client
+  condition: started and ((tool and covert) or support_client)
 ---
 name: windows-remote-access-trojan
 title: A known remote access trojan was started
@@ -216,7 +231,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1565.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -243,7 +258,8 @@ detection:
   - Command|contains: [ossutil, coscli, obsutil, 'aws s3', azcopy]
     Command|re: ['(ossutil\d*|coscli|obsutil) (cp|sync) .{0,40}[a-z]:\\.{0,120} (oss|cos|obs)://', '\baws s3 (cp|sync) [a-z]:\\', 'azcopy (copy|sync) [a-z]:\\']
   - Command|contains|all: [' --transfers', ' --multi-thread-streams']
-  scheduled: {Command|contains: [backup, 备份]}
+  - {Tool: rclone, Arguments: [mega, --no-check-certificate, --auto-confirm]}
+  scheduled: {Origin: [scheduler, management], Command|contains: [backup, 备份]}
   condition: tool and not scheduled
 ---
 name: windows-file-uploaded
@@ -264,9 +280,15 @@ detection:
   - {Tool: start-bitstransfer, Arguments: -transfertype=upload}
   - {Tool: [invoke-webrequest, invoke-restmethod], Arguments: -infile}
   - Command|re: '\.uploadfile\((https?|ftp)://'
+  - {Tool: wget, Arguments: [--post-file, --body-file]}
+  - {Tool: [invoke-webrequest, invoke-restmethod], Arguments|all: [-method=post, -body], Tools: get-content, CommandSource: process}
+  - {Tool: datasvcutil, Arguments: -uri}
+  - {Tool: [curl, invoke-webrequest, invoke-restmethod], Arguments: [-d, -body], Tools: [whoami, systeminfo, tasklist, netstat, nltest],
+      CommandSource: process}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
-  condition: upload and address and not inside
+  in_pings: {Command|contains|all: [networkinformation.ping, get-content, ' -readcount ', .send(]}
+  condition: (upload and address and not inside) or in_pings
 ---
 name: windows-script-calls-web-service
 title: A script host looked up a paste, chat or file drop service
@@ -283,5 +305,5 @@ detection:
   asked:
     Image|endswith: [\powershell.exe, \pwsh.exe, \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
     QueryName|endswith: [pastebin.com, paste.ee, hastebin.com, rentry.co, api.telegram.org, discord.com, discordapp.com, transfer.sh, gofile.io, catbox.moe,
-      webhook.site, note.youdao.com]
+      webhook.site, mega.nz, mega.co.nz, anonfiles.com, ufile.io, temp.sh, ghostbin.co, pipedream.net, .workers.dev, note.youdao.com]
   condition: asked

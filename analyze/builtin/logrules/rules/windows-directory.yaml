@@ -114,6 +114,7 @@ detection:
   group:
   - TargetSid: [S-1-5-32-548, S-1-5-32-549, S-1-5-32-550, S-1-5-32-551, S-1-5-32-557, 'S-1-5-21-*-516', 'S-1-5-21-*-520', 'S-1-5-21-*-526', 'S-1-5-21-*-527']
   - TargetUserName: [DnsAdmins, Organization Management, Exchange Windows Permissions, Exchange Trusted Subsystem]
+  - {TargetSid: [S-1-5-32-555, S-1-5-32-562, S-1-5-32-580], MemberSid: [S-1-1-0, S-1-5-7]}
   # A site may audit changes of the directory but not of groups.
   member:
     EventID: 5136
@@ -125,6 +126,8 @@ detection:
   - {Tool: net, Arguments|all: [group, '-ad*'], Command|re: '(domain|enterprise|schema) admins'}
   - {Tool: [add-adgroupmember, add-domaingroupmember], Command|re: '(domain|enterprise|schema) admins|dnsadmins'}
   - {Tool: dsmod, Arguments: -addmbr, Command|re: 'group .{0,10}cn=(domain|enterprise|schema) admins'}
+  - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: &operators [backup operators, account operators, server operators, dnsadmins]}
+  - {Tool: [add-localgroupmember, add-adgroupmember], Arguments: *operators}
   condition: (joined and group) or member or primary_group or command
 ---
 name: windows-self-added-to-group
@@ -366,6 +369,7 @@ description: A task, script or service in a policy runs on every computer that g
 description_zh: 组策略中的任务、脚本或服务会在应用该策略的每台计算机上运行，勒索软件常以此在域内扩散。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1484.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -377,7 +381,7 @@ detection:
     AttributeValue|contains: [AADCED64-746C-4633-A97C-D61349046527, 42B5FAAE-6536-11D2-AE5A-0000F87571E3, 91FBB303-0CD5-4055-BF42-E512A681B325]
   default_policy: {EventID: 5136, ObjectDN|startswith: ['CN={31B2F340-016D-11D2-945F-00C04FB984F9}', 'CN={6AC1786C-016F-11D2-945F-00C04FB984F9}']}
   file: {Path|re: '\\sysvol\\.*\\policies\\.*\\(scheduledtasks\.xml|services\.xml|(ps)?scripts\.ini)$'}
-  replication: {Program: [dfsrs, ntfrs, svchost]}
+  replication: {Program: [dfsrs, ntfrs, svchost], ProgramFolder: protected}
   command: {Command|contains: [new-gpoimmediatetask, sharpgpoabuse, ' --addcomputertask', ' --addcomputerscript', ' --addusertask']}
   condition: extension or default_policy or (file and not replication) or command
 ---
@@ -399,6 +403,7 @@ detection:
     Command|re: '(-filter \*|get-domaincomputer|get-netcomputer).{0,120}(ms-mcs-admpwd|mslaps-password)\b'
   - Command|contains: ['ms-mcs-admpwd=\*', 'get-admpwdpassword -computername \*', get-lapspasswords, get-lapscomputers, gmsapasswordreader, goldengmsa,
       convertfrom-admanagedpasswordblob $, ' -properties msds-managedpassword']
+  - {Tool: [get-adcomputer, get-adobject, dsquery], Arguments|contains: ms-mcs-admpwd, CommandSource: process}
   condition: read
 ---
 name: windows-dns-plugin
@@ -627,3 +632,36 @@ detection:
   - Command|re: 'dnscmd .{0,120}(/nonsecure|/allowupdate 1)\b'
   - Command|re: 'set-dnsserverprimaryzone .{0,160} (transferanyserver|nonsecureandsecure)\b'
   condition: opened
+---
+name: windows-base-samr-opened
+title: A user opened the account manager over the network
+level: informational
+logsource: {product: windows, category: share_access}
+detection:
+  opened: {Share: ipc$, Path: samr}
+  machine: {SubjectUserName|endswith: $}
+  condition: opened and not machine
+---
+name: windows-base-password-reset
+title: A password was reset
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  reset: {EventID: 4724}
+  condition: reset
+---
+name: windows-password-reset-remotely
+title: A password was reset over SAMR
+title_zh: 账号口令被通过 SAMR 远程重置
+description: Attack tools take over an account in this way without knowing its password. net user /domain and older ways of joining the domain do the same.
+description_zh: 攻击工具借此在不知道原口令的情况下接管账号。net user /domain 命令和旧式的加域操作也会如此。
+advice: Ask the owner of the acting account whether the reset was theirs. If not, disable both accounts and examine the source address.
+advice_zh: 向操作者账号的使用人核实。如非本人操作，停用这两个账号并排查来源地址。
+level: medium
+proves: none
+tags: [attack.t1098]
+correlation:
+  type: temporal
+  rules: [windows-base-samr-opened, windows-base-password-reset]
+  group-by: [Computer, SubjectLogonId]
+  timespan: 10s

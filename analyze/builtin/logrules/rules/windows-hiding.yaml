@@ -36,7 +36,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   tool:
     OriginalProgram: [cmd, powershell, wscript, cscript, mshta, rundll32, regsvr32, certutil, bitsadmin, wmic, msbuild, installutil, regasm, cmstp, msiexec,
-      schtasks, sctasks, net, net1, netsh, reg, whoami, wevtutil, vssadmin, msdt, msxsl, ftp]
+      schtasks, sctasks, net, net1, netsh, reg, whoami, wevtutil, vssadmin, msdt, msxsl, ftp, conhost, powershell_ise, wermgr]
     Disguises: renamed
   condition: tool
 ---
@@ -50,7 +50,11 @@ proves: none
 tags: [attack.t1036.003]
 logsource: {product: windows, category: command}
 detection:
-  copied: {Tool: [copy, xcopy, robocopy, copy-item], Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic)\.exe$'}
+  copied:
+  - {Tool: [copy, xcopy, robocopy, copy-item],
+        Arguments|re: '\\(system32|syswow64)\\(.*\\)?(cmd|powershell|[wc]script|mshta|rundll32|regsvr32|certutil|bitsadmin|wmic|svchost|lsass|msiexec|schtasks|net1?|reg|curl|cmstp|odbcconf)\.exe$'}
+  - {Tool: [copy, xcopy, copy-item], Arguments|re: '\\(system32|syswow64)\\[^\\]+\.(exe|dll)$', OutputFolder: [shared, app_data, user_temp,
+      windows_temp, program_data], CommandSource: process}
   condition: copied
 ---
 name: windows-program-disguised
@@ -67,6 +71,7 @@ detection:
   - Program|endswith: [.doc, .docx, .xls, .xlsx, .ppt, .pptx, .pdf, .wps, .ofd, .rtf, .txt, .jpg, .jpeg, .png, .gif, .mp4, '     ']
   - Program|endswith: [.doc.scr, .docx.scr, .xls.scr, .xlsx.scr, .pdf.scr, .jpg.scr, .doc.com, .docx.com, .xlsx.com, .pdf.com, .pif]
   - Image|contains: "\u202E"
+  - {Program|re: '\.(docx?|xlsx?|pdf|wps|jpg)[ _\x{a0}\x{2800}]{3,}$'}
   condition: disguised
 ---
 name: windows-file-name-reversed
@@ -83,6 +88,7 @@ detection:
   - {Activity: file_write, Path|contains: "\u202E"}
   - {ProgramPath|contains: "\u202E"}
   - {Activity: process_creation, ParentProgram: explorer, CommandLine|contains: "\u202E"}
+  - {Activity: command, Arguments|contains: "\u202E"}
   condition: reversed
 ---
 name: windows-stray-program-transaction
@@ -129,7 +135,8 @@ detection:
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, regsvr32, whoami, net, certutil, bitsadmin]}
   bare: {Command: rundll32}
   routine: {Command|contains: [\setup\scripts\, \netlogon\, \sysvol\, \program files]}
-  condition: parent and (shell or bare) and not routine
+  chained: {Command|re: '[&|;]|https?:| -enc'}
+  condition: parent and (shell or bare) and (chained or not routine)
 ---
 name: windows-dll-side-loaded
 title: A library with the name of a Windows DLL was loaded from a user's folder
@@ -145,7 +152,10 @@ detection:
     ImageLoaded|endswith: [\version.dll, \vcruntime140.dll, \bthprops.cpl, \winmm.dll, \winhttp.dll, \wininet.dll, \uxtheme.dll, \dwmapi.dll, \userenv.dll, \wtsapi32.dll, \secur32.dll,
       \cryptbase.dll, \cryptsp.dll, \sspicli.dll, \profapi.dll, \propsys.dll, \netutils.dll, \netapi32.dll, \iphlpapi.dll, \dnsapi.dll, \mpr.dll, \amsi.dll,
       \msimg32.dll, \mscoree.dll, \oleacc.dll, \dui70.dll, \duser.dll, \edputil.dll, \ntmarta.dll, \wldp.dll, \winsta.dll, \samlib.dll, \srvcli.dll, \lpk.dll,
-      \usp10.dll, \msi.dll, \dismcore.dll, \mpclient.dll, \mpsvc.dll, \wwlib.dll, \goopdate.dll, \vmtools.dll, \comctl32.dll, \wbemcomn.dll, \apphelp.dll]
+      \usp10.dll, \msi.dll, \dismcore.dll, \mpclient.dll, \mpsvc.dll, \wwlib.dll, \goopdate.dll, \vmtools.dll, \comctl32.dll, \wbemcomn.dll,
+      \apphelp.dll, \dbgcore.dll, \wer.dll, \fltlib.dll, \cabinet.dll, \credui.dll, \dpapi.dll, \ncrypt.dll, \bcrypt.dll, \mswsock.dll,
+      \textshaping.dll, \windowscodecs.dll, \wkscli.dll, \xmllite.dll, \urlmon.dll, \iertutil.dll, \mscorsvc.dll, \appvisvsubsystems64.dll,
+      \outllib.dll, \jli.dll, \wsc.dll, \vftrace.dll]
   folder: {ImageLoaded|contains: [\Users\, \ProgramData\, \Temp\, \Windows\Tasks\, \PerfLogs\, \$Recycle.Bin\]}
   signed: {Signed: 'true'}
   condition: name and folder and not signed
@@ -173,7 +183,7 @@ detection:
   planted:
   - Path|endswith: *absent
   - Path|contains: '\windows\sys*.exe.local\'
-  update: {Program: [tiworker, trustedinstaller, poqexec, setuphost, wimserv]}
+  update: {Program: [tiworker, trustedinstaller, poqexec, setuphost, wimserv], ProgramFolder: protected}
   condition: (unsigned and library) or (planted and not update)
 ---
 name: windows-timestamp-forged
@@ -190,7 +200,8 @@ detection:
   script:
   - Command|contains: [.creationtime=, .creationtime =, .creationtimeutc=, .creationtimeutc =, '::setcreationtime', -name creationtime -value]
   - {EventID: 4616, ProcessName|endswith: [\powershell.exe, \pwsh.exe, \cmd.exe]}
-  - Command|re: '\.lastwritetime(utc)? ?= ?(\d+[/-]\d|\(get-item |\[datetime\])'
+  - Command|re: '\.last(write|access)time(utc)? ?= ?(\d+[/-]\d|\(get-item |\[datetime\])'
+  - Command|re: '::setlast(write|access)time(utc)?\([^,]+, ?\d+[/-]\d'
   changed:
     Provider_Name: Microsoft-Windows-Sysmon
     EventID: 2
@@ -225,15 +236,19 @@ description: A stream is attached to another file, and neither Explorer nor dir 
 description_zh: 备用数据流依附于其他文件，在资源管理器和 dir 命令中都看不到。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1564.004]
 logsource: {product: windows, category: activity}
 detection:
   stream:
   - {Activity: process_creation, Program|contains: ':'}
-  - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+\.(dll|vbs|js|ps1|bat|hta|cab)\b'}
+  - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+\.(dll|vbs|js|ps1|bat|hta|cab|reg)\b'}
   - {Activity: process_creation, Command|re: '\.[a-z]{2,4}:[\w-]+', CommandLine|re|i: '\.[a-z]{2,4}:[\w-]+\.exe\b'}
   - {Activity: file_write, Path|endswith: [.exe, .dll, .vbs, .js, .ps1, .bat, .hta], Path|re: '\\[^\\:]+:[^\\:]+$'}
   - Command|re: ' -stream .{0,80}\| ?(iex|invoke-expression)\b'
+  - {Tool: [set-content, add-content], Arguments|re: '^-stream=[^z$]'}
+  - {Command|contains: '::$index_allocation'}
+  - {Tool: [cmd, powershell], Input|re: '\.[a-z]{2,4}:\w'}
   condition: stream
 ---
 name: windows-file-hidden
@@ -243,11 +258,15 @@ description: Explorer does not show such a file even when it shows hidden files.
 description_zh: 即使开启了“显示隐藏的文件”也看不到这类文件，蠕虫和挖矿木马常以此隐藏自身。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1564.001]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
-  hidden: {Tool: attrib, Arguments|all: [+h, +s]}
-  code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp]}, {Arguments|contains: \windows\fonts\}]
+  hidden:
+  - {Tool: attrib, Arguments|all: [+h, +s]}
+  - {Tool: attrib, Arguments: [+h, +s], ArgumentFolder: [shared, windows_temp, user_temp]}
+  code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp, user_temp]},
+      {Arguments|contains: \windows\fonts\}]
   condition: hidden and code
 ---
 name: windows-system-file-taken-over
@@ -259,13 +278,16 @@ level: medium
 proves: none
 routine: script
 tags: [attack.t1222.001]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: command}
 detection:
   tool: [{Tool: takeown}, {Tool: [icacls, cacls], Arguments: [-grant, -setowner, -deny, -g, -p, -d]}]
   file:
   - Arguments|re: '\\(system32|syswow64)\\[^\\]+\.(exe|dll)$'
   - Arguments|contains: [\windows defender, \winevt\logs, \config\sam, \config\security]
   - {Arguments: ['c:', 'c:\', 'c:\\\*', 'c:\windows'], Arguments|re: '^(everyone|\*s-1-1-0):\S*f'}
+  - {Arguments|re: '^(everyone|\*s-1-1-0):\S*f', ArgumentFolder: [shared, system, windows_temp, user_temp]}
+  - {Arguments|re: '^-deny=(system|administrators|\*s-1-5-(18|32-544)):'}
+  - Arguments|re: '\\system32\\drivers\\[^\\]+\.sys$'
   condition: tool and file
 ---
 name: windows-system-program-loads-stray-library
@@ -300,9 +322,11 @@ tags: [attack.t1574.001, attack.t1036.005]
 logsource: {product: windows, category: process_creation}
 detection:
   copy:
-    Product|contains: 'Windows* Operating System'
+  - Product|contains: 'Windows* Operating System'
     Company: Microsoft Corporation
     Image|contains: [\Users\Public\, \AppData\Roaming\, ':\ProgramData\', \Windows\Tasks\, \PerfLogs\]
+  - {Program: [calc, xwizard, wermgr, wsmprovhost, dism, sethc, utilman, fodhelper, odbcconf, msdt, mobsync, presentationhost, certutil],
+      ProgramFolder: writable}
   shipped: {Image|contains: [\ProgramData\Microsoft\Windows Defender, \Package Cache\, \DismHost.exe, \devcon, \dpinst]}
   condition: copy and not shipped
 ---
@@ -317,7 +341,8 @@ tags: [attack.t1036.005]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Path|endswith: [\svchost.exe, \lsass.exe, \csrss.exe, \smss.exe, \winlogon.exe, \wininit.exe, \services.exe, \spoolsv.exe, \taskhostw.exe, \dllhost.exe]
+    Path|endswith: [\svchost.exe, \lsass.exe, \csrss.exe, \smss.exe, \winlogon.exe, \wininit.exe, \services.exe, \spoolsv.exe, \taskhostw.exe,
+      \dllhost.exe, \lsm.exe, \taskhost.exe, \rundll32.exe, \conhost.exe, \wmiprvse.exe, \runtimebroker.exe]
     Path|contains: [':\users\', ':\programdata\', ':\windows\temp\', ':\temp\', ':\perflogs\']
   image: {Path|contains: [\system32\, \syswow64\, \winsxs\, \amd64_, \x86_, \wow64_]}
   condition: written and not image
@@ -329,13 +354,15 @@ description: Services load libraries from this folder as SYSTEM. Updates and ins
 description_zh: 服务会以 SYSTEM 身份从该目录加载程序库；更新和安装程序会写入此处，脚本则很少如此。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1574.001, attack.t1036.005]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Program: [powershell, pwsh, wscript, cscript, mshta, certutil, winword, excel, w3wp, sqlservr]
+  - Program: [powershell, pwsh, wscript, cscript, mshta, certutil, winword, excel, w3wp, sqlservr]
     Path|contains: [':\windows\system32\', ':\windows\syswow64\']
     Path|endswith: [.dll, .exe, .sys]
+  - {Program: [cmd, xcopy, curl, bitsadmin, esentutl], Path|re: ':\\windows\\(system32|syswow64)\\(wbem\\|spool\\prtprocs\\\w+\\)?[^\\]+\.dll$'}
   module: {Path|contains: [\windowspowershell\, \config\systemprofile\, \driverstore\]}
   condition: written and not module
 ---
@@ -351,7 +378,9 @@ tags: [attack.t1036.003]
 logsource: {product: windows, category: process_creation}
 detection:
   renamed:
-    OriginalProgram: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexp, ntdsutil, esentutl, nltest, dsquery, csvde, ldifde, sc, curl]
+    OriginalProgram: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexp, ntdsutil, esentutl, nltest, dsquery, csvde, ldifde, sc, curl,
+      autoit3, autohotkey, megasync, mavinject, mavinject32, mavinject64, createdump, pingcastle, client32, winword, excel, browsercore, vmnat,
+      jusched, finger, hh, regsvcs, forfiles, taskkill, pwsh]
     Disguises: renamed
   own_name: {Program|startswith: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexplorer]}
   installed: {Image|contains: ':\Program Files'}
@@ -386,6 +415,7 @@ detection:
   stored:
   - Value|startswith: [tvqqaamaaaaeaaaa, 4d5a90000300]
   - Value|contains: ['::frombase64string(', '.downloadstring(', 'new activexobject(']
+  - Value|re: 'powershell(\.exe)?"? .{0,60}-e[a-z]* [a-z0-9+/]{40}'
   condition: stored
 ---
 name: windows-download-mark-removed
@@ -397,7 +427,7 @@ advice: Ask the user where the file came from, and keep it for analysis. If it h
 advice_zh: 向用户了解文件来源并留存文件以供分析。如文件已运行，隔离主机，并排查其他接收者。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1553.005]
 logsource: {product: windows, category: command}
 detection:
