@@ -10,7 +10,11 @@ proves: intrusion victim:suspicious
 tags: [attack.t1059, attack.t1505.001]
 logsource: {category: database}
 detection:
-  command: {query|re|i: '\b(xp_cmdshell\s+N?[''"@]|sp_oacreate\s|sys_(exec|eval)\s*\(|copy\s.*\s(from|to)\s+program\s|create\s+(aggregate\s+)?function\s.*\ssoname\s|dbms_java\.runjava|runtime\.getruntime)'}
+  command:
+  - {query|re|i: '\b(xp_cmdshell\s+N?[''"@]|sp_oacreate\s|sys_(exec|eval)\s*\(|copy\s.*\s(from|to)\s+program\s|create\s+(aggregate\s+)?function\s.*\ssoname\s|dbms_java\.runjava|runtime\.getruntime)'}
+  - {query|re|i: '(?s)\bxp_cmdshell[\]"]?(\s|/\*.*?\*/)*(N?''\w|@)|\bcopy\b.*\b(from|to)(\s|/\*.*?\*/)+program\s*(E?''|\$)'}
+  - {query|re|i: '(?s)\bcreate\s.*\bfunction\s.*(libc\.so|''/tmp/[^'']*\.so''|os\.(system|popen)\()|\bjob_type\s*=>\s*''executable''.*(/bin/(ba)?sh|cmd\.exe)'}
+  - {query|re|i: '\balter\s+system\s+set\s+\w+_command\b.*(/dev/tcp/|\|\s*(ba)?sh\b)'}
   logged: {fengsui.logsource.category: database}
   condition: command and logged
 ---
@@ -42,6 +46,8 @@ detection:
   file:
   - query|re|i: '(load_file|pg_read_file|pg_read_binary_file|lo_import)\s*\(\s*(0x|''(/etc/|/root/|/proc/|[a-z]:))'
   - query|re|i: '(into\s+(out|dump)file|general_log_file\s*=|\sto(\s+disk\s*=)?)\s*''[^'']*[/\\][^'']*\.(php|jspx?|aspx?|so|dll)'''
+  - {query|re|i: '\b(from|infile|bulk|pg_ls_dir\s*\()\s*N?''(/etc/(passwd|shadow)|/root/\.|/proc/self/|[a-z]:\\+windows\\+(win\.ini|system32))|load_file\s*\(\s*(concat|char|unhex)\s*\(\s*(''\\\\|\d)'}
+  - {query|re|i: '(lo_export\s*\([^,]+,|(out|dump)file|_log_file\s*=|\bcopy\b.*\bto)\s*[''"][^''"]*/[^''"]*(\.(php|jspx?|aspx?|so|dll|mof)|authorized_keys|cron(\.d|tabs)?/\w+)[''"]'}
   logged: {fengsui.logsource.category: database}
   condition: file and logged
 ---
@@ -55,7 +61,9 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003]
 logsource: {category: database}
 detection:
-  hashes: {query|re|i: '(?s)select\s.*\b(passwd|rolpassword|authentication_string|password|password_hash|spare4)\b.*\sfrom\s+(pg_catalog\.)?(pg_shadow|pg_authid|mysql\.user|sys\.sql_logins|sys\.user\$|(sys\.)?sysusers)'}
+  hashes:
+  - {query|re|i: '(?s)select\s.*\b(passwd|rolpassword|authentication_string|password|password_hash|spare4)\b.*\sfrom\s+(pg_catalog\.)?(pg_shadow|pg_authid|mysql\.user|sys\.sql_logins|sys\.user\$|(sys\.)?sysusers)'}
+  - {query|re|i: '(select\s+\*\s+from|\bcopy|^\s*table)\s+(pg_catalog\.)?"?pg_(shadow|authid)\b|loginproperty\s*\([^)]*passwordhash|password_hash\b.*\bmaster\.sys\.sql_logins'}
   # The rule database-hashes-read-by-tool reports these.
   tool:
     query|re|i:
@@ -91,7 +99,9 @@ proves: none
 tags: [attack.t1098]
 logsource: {category: database}
 detection:
-  granted: {query|re|i: '^\s*(grant\s+(sys)?dba\s+to|grant\s+all(\s+privileges)?\s+on\s+\*\.\*|(create|alter)\s+(user|role)\s.*\ssuperuser\b|alter\s+server\s+role\s+\[?sysadmin\]?\s+add|(exec\s+)?sp_addsrvrolemember)'}
+  granted:
+  - {query|re|i: '(?s)(^|;|\*/)\s*(grant\s+(sys)?dba\s+to|grant\s+all(\s+privileges)?\s+on\s+\*\.\*|(create|alter)\s+(user|role)\s.*\ssuperuser\b|alter\s+server\s+role\s+\[?sysadmin\]?\s+add|(exec\s+)?sp_addsrvrolemember)'}
+  - {query|re|i: '(^|;|\*/)\s*(grant\s+([\w ]+,\s*)*(dba|pg_execute_server_program|pg_write_server_files|control\s+server)\b|update\s+(pg_authid|mysql\.user)\s+set\s+(rolsuper|super_priv))'}
   # Restoring a dump repeats what the built-in administrator already is.
   restored: {query|re: '^ALTER ROLE postgres WITH SUPERUSER INHERIT [^;]*;?$'}
   logged: {fengsui.logsource.category: database}
@@ -107,7 +117,9 @@ proves: none
 tags: [attack.t1562.001]
 logsource: {category: database}
 detection:
-  disabled: {query|re|i: '^\s*(noaudit\s|(call\s+)?sp_set_enable_audit\s*\(\s*0|alter\s+system\s+set\s+(audit_trail|log_statement|pgaudit\.log)\s*(=|to)\s*''?(none|false)|alter\s+server\s+audit\s.*state\s*=\s*off|set\s+global\s+server_audit_logging\s*=\s*(0|off))'}
+  disabled:
+  - {query|re|i: '(?s)(^|;|\*/)\s*(noaudit\s|(call\s+)?sp_set_enable_audit\s*\(\s*0|alter\s+system\s+set\s+(audit_trail|log_statement|pgaudit\.log)\s*(=|to)\s*''?(none|false)|alter\s+server\s+audit\s.*state\s*=\s*off|set\s+global\s+server_audit_logging\s*=\s*(0|off))'}
+  - {query|re|i: '(^|;|\*/)\s*(drop\s+(server\s+audit|extension\s+(if\s+exists\s+)?pgaudit)|uninstall\s+plugin\s+\w*audit|alter\s+(role|user|database)\s+\S+\s+set\s+pgaudit\.log\s*(=|to)\s*''?none)'}
   logged: {fengsui.logsource.category: database}
   condition: disabled and logged
 ---
@@ -123,6 +135,8 @@ proves: none
 tags: [attack.t1190]
 logsource: {category: database}
 detection:
-  injected: {query|re|i: '\b(and|or)\s+(\d+\s*=\s*)?\(?\s*(select\s+(\d+\s+from\s+\(?\s*(select\s*\(?)?)?)?(pg_sleep|sleep|updatexml|extractvalue|dbms_pipe\.receive_message)\s*\(|union\s+(all\s+)?select\s+(null\s*,\s*){2,}null\s*(--|#)|'';\s*waitfor\s+delay'}
+  injected:
+  - {query|re|i: '\b(and|or)\s+(\d+\s*=\s*)?\(?\s*(select\s+(\d+\s+from\s+\(?\s*(select\s*\(?)?)?)?(pg_sleep|sleep|updatexml|extractvalue|dbms_pipe\.receive_message)\s*\(|union\s+(all\s+)?select\s+(null\s*,\s*){2,}null\s*(--|#)|'';\s*waitfor\s+delay'}
+  - {query|re|i: 'floor\s*\(\s*rand\s*\(\s*0\s*\)\s*\*\s*2|\b(and|or)\s+(benchmark\s*\(\s*\d{6}|if\s*\(.*,\s*sleep\s*\(|\d+\s*=\s*(convert\s*\(\s*int\s*,\s*@@|ctxsys\.drithsx))|;\s*select\s+pg_sleep\s*\(\d+\)\s*--'}
   logged: {fengsui.logsource.category: database}
   condition: injected and logged

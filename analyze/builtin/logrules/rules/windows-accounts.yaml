@@ -157,7 +157,9 @@ detection:
   setup: {SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001']}
   shipped:
   - TargetSid|endswith: ['-500', '-501', '-502', '-503', '-504']
-  - TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*, 'MSSQLSERVER??', __vmware_user__]
+  - SubjectUserSid: S-1-5-18
+    TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*,
+      'MSSQLSERVER??', __vmware_user__]
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
   new_machine: {SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001', '-1002'],
       EventRecordID|re: '^([1-9]\d\d?|[12]\d{3})$'}
@@ -272,7 +274,7 @@ detection:
   changed:
   - EventID: [4713, 4739]
   - {EventID: 5136, ObjectClass: domainDNS, AttributeLDAPDisplayName: [lockoutThreshold, minPwdLength, pwdProperties], OperationType: '%%14674'}
-  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $}]
+  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $, SubjectUserSid: null}]
   logoff: {DomainPolicyChanged: Logoff Policy}
   stricter: [{MinPasswordLength|gte: 8}, {LockoutThreshold|gte: 1, LockoutThreshold|lte: 10}]
   weaker: [{MinPasswordLength|lt: 8}, {LockoutThreshold: 0}, {PasswordProperties: [0, 16, 17]}]
@@ -295,7 +297,7 @@ detection:
   granted:
   - {EventID: 4717, AccessGranted: [SeRemoteInteractiveLogonRight, SeNetworkLogonRight]}
   - {EventID: 4718, AccessRemoved|startswith: SeDeny}
-  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $}]
+  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $, SubjectUserSid: null}]
   # Sharing a printer or a folder enables the guest, and Windows then adjusts its rights.
   guest: {TargetSid|endswith: '-501'}
   condition: granted and not group_policy and not guest

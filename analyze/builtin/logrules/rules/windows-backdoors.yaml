@@ -56,6 +56,8 @@ detection:
       '(new-webglobalmodule|new-webmanagedmodule) -']
   - {Command|contains: gacutil, ParentProgram: w3wp}
   - {EventID: 29, Channel|contains: IIS-Configuration, Configuration|contains: [/system.webServer/globalModules/add, /system.webServer/modules/add]}
+  - {Tool: enable-webglobalmodule}
+  - {Tool: gacutil, ArgumentFolder: [shared, windows_temp]}
   installer: {ParentKind: installer}
   condition: added and not installer
 ---

@@ -54,7 +54,8 @@ detection:
       .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .ngrok.app, .loca.lt, .localto.net,
       .localtonet.com, .pinggy.io, .pagekite.me, .btunnel.co.in, .tunnels.api.visualstudio.com, .onion, .tor2web.org]
   browser: {Image|endswith: [\chrome.exe, \msedge.exe, \firefox.exe, \iexplore.exe, \360se.exe, \360chrome.exe, \QQBrowser.exe]}
-  condition: service and not browser
+  dropped: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, ':\ProgramData\']}
+  condition: service and (dropped or not browser)
 ---
 name: windows-anonymizer
 title: Tor was started
@@ -185,11 +186,13 @@ description_zh: 程序的版本信息表明它是用于控制他人电脑的远�
 level: high
 proves: trojan victim:suspicious
 tags: [attack.t1219]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
   known:
-  - Company|contains: BreakingSecurity
+  - {Activity: process_creation, Company|contains: BreakingSecurity}
   - Product|startswith: [Remcos, AsyncRAT, Quasar Client, njRAT, NanoCore, DarkComet, XWorm, DcRat, VenomRAT]
+  - {Key|startswith: [hkcu\software\remcos, 'hkcu\software\rmc-??????\', hkcu\software\dc3_fexec, hkcu\software\netwire\, hkcu\software\xtremerat]}
+  - {Activity: file_write, Path|endswith: [\remcos\logs.dat, \remcos.exe, '\dclogs\\*.dc']}
   condition: known
 ---
 name: windows-silver-fox
@@ -302,7 +305,8 @@ tags: [attack.t1102, attack.t1567]
 logsource: {product: windows, category: dns_query}
 detection:
   asked:
-    Image|endswith: [\powershell.exe, \pwsh.exe, \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
+    Image|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \regasm.exe, \regsvcs.exe, \installutil.exe, \vbc.exe, \powershell.exe, \pwsh.exe,
+      \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
     QueryName|endswith: [pastebin.com, paste.ee, hastebin.com, rentry.co, api.telegram.org, discord.com, discordapp.com, transfer.sh, gofile.io, catbox.moe,
       webhook.site, mega.nz, mega.co.nz, anonfiles.com, ufile.io, temp.sh, ghostbin.co, pipedream.net, .workers.dev, note.youdao.com]
   condition: asked

@@ -14,7 +14,8 @@ detection:
   - Arguments|startswith: &modules ['sekurlsa::', 'lsadump::', 'kerberos::golden', 'kerberos::ptt', 'kerberos::ptc', 'kerberos::list',
       'kerberos::ask', 'privilege::debug', 'token::elevate', 'dpapi::masterkey', 'dpapi::cred', 'dpapi::chrome', 'vault::cred',
       'vault::list', 'crypto::certificates', 'crypto::capi', 'crypto::cng', 'misc::skeleton', 'misc::memssp', 'ts::logonpasswords',
-      'ts::multirdp', 'ts::mstsc', 'sid::patch']
+      'ts::multirdp', 'ts::mstsc', 'sid::patch', 'kerberos::purge', 'kerberos::tgt', 'kerberos::hash', 'dpapi::blob', 'dpapi::vault', 'event::drop',
+      'misc::printnightmare', 'misc::addsid', 'privilege::driver', 'privilege::backup', 'token::whoami', 'tgt::ask', 'tgs::s4u']
   - Tool|startswith: *modules
   - Tool: invoke-mimikatz
   - {Execution: [scripted, loaded], Command|contains: *modules}
@@ -31,12 +32,16 @@ tags: [attack.t1003.001]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - {Tool: rundll32, Command|re: 'comsvcs(\.dll)?\W+(minidumpw?|#\+?0*24)\b'}
+  - {Tool: rundll32, Command|re: 'comsvcs(\.dll)?\W+(minidumpw?|#\+?0*24|#-\d+|#65560)\b'}
   - {Arguments: [-ma, -mm, -mp], Arguments|re: '^lsass(\.exe)?$'}
   - Tool: [procdump, dumpminitool, createdump, dump64, sqldumper, tttracer, rdrleakdiag, adplus, out-minidump]
     Command|re: '\blsass\b'
   - {Tool: get-process, Arguments: lsass, PipedTo: out-minidump}
-  file: {Activity: file_write, Path|contains: [\lsass, \dumpert], Path|re: '\\(lsass[^\\]*|dumpert)\.(dmp|dump|mdmp|zip|rar|bin)$'}
+  - {Tool: rundll32, Command|re: '[, ](minidumpw?|#\+?0*24) \S+ \S+ full$'}
+  - {Tool: [copy, xcopy, copy-item, move, move-item], Arguments|re: '(^|\\)lsass[^\\]*\.dmp$'}
+  file:
+  - {Activity: file_write, Path|contains: [\lsass, \dumpert], Path|re: '\\(lsass[^\\]*|dumpert)\.(dmp|dump|mdmp|zip|rar|bin)$'}
+  - {EventID: 4663, ObjectName|endswith: \Temp\lsass.dmp}
   crash_report: {Path|contains: [\microsoft\windows\wer\, \systemprofile\appdata\local\crashdumps\]}
   library: {TargetProgram: lsass, Access: [read, all], CallTrace|contains: [dbghelp.dll, dbgcore.dll, comsvcs.dll]}
   crash_handler: {Program: werfault, ProgramFolder: system}
@@ -123,6 +128,9 @@ detection:
   - {Tool: procdump, ArgumentFolder: shared}
   - {Tool: dtrace, Arguments|contains: lkd(}
   - {Tool: werfaultsecure, Arguments|all: [-pid, -encfile], ParentKind: [shell, script_host]}
+  - {Tool: [winpmem, 'winpmem_*', dumpit], ArgumentFolder: [shared, windows_temp]}
+  - {Arguments|all: [-accepteula, -ma], Arguments|re: '^\d{3,}$'}
+  - {Key|endswith: \windows error reporting\localdumps\dumpfolder, Value|contains: [\users\public, \perflogs]}
   condition: dump
 ---
 name: windows-lsa-package
@@ -225,9 +233,14 @@ detection:
   - {Tool: reg, Arguments: query, Arguments|re: '^(hklm|hkey_local_machine)\\(sam\\sam|security\\(policy\\secrets|cache))'}
   - {Tool: mklink, Arguments|re: '\\system32\\config(\\(sam|security))?$'}
   - {Tool: reg, Arguments: save, Arguments|re: '^(hklm|hkey_local_machine)\\system$', Arguments|endswith: [.save, .hive]}
+  - {Command|re: 'file\]::(copy|readallbytes)\([^,]*\\config\\(sam|security)\b'}
+  - {Tool: regedit, Arguments|all: [-e, hkey_local_machine\system]}
+  - {Tool: wbadmin, Arguments|re: '\\config\\(sam|security)\b'}
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
   - Path|re: '\\(temp|public|desktop|downloads|programdata)\\sam([-_]20[\d-]+)?$'
+  - {Path|endswith: [\sam, \security, \sam.bak, \sam.dmp, \sam.out], Program: [reg, esentutl, regedit]}
+  - {Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16, HiveName|contains: [\Temp\SAM, \Temp\SECURITY]}
   share: {EventID: 5145, RelativeTargetName|endswith: [\config\SAM, \config\SECURITY, \RegBack\SAM, sam.hiv, sam.hive, sam.save, security.hive, security.save]}
   condition: command or file or share
 ---
@@ -260,7 +273,7 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003.002, attack.t1003.004]
 logsource: {product: windows, category: activity}
 detection:
-  fetched: {EventID: 5145, ShareName|endswith: \ADMIN$, RelativeTargetName|re|i: '^system32\\[a-z]{8}\.tmp$'}
+  fetched: {EventID: 5145, ShareName|endswith: \ADMIN$, RelativeTargetName|re|i: '^(system32|temp)\\[a-z]{8}\.tmp$'}
   saved: {Program: svchost, Path|re: '\\windows\\(system32|temp)\\[a-z]{8}\.tmp$'}
   condition: fetched or saved
 ---
@@ -388,9 +401,11 @@ logsource: {product: windows, category: activity}
 detection:
   command: {Tool: [copy, xcopy, robocopy, copy-item, dir, get-childitem, 7z, rar], Arguments|re: '\\microsoft\\(credentials|protect|vault)\b'}
   share:
-    EventID: 5145
+  - EventID: 5145
     ShareName|endswith: \C$
     RelativeTargetName|contains: [\Microsoft\Credentials\, \Microsoft\Protect\S-1-, \Microsoft\Vault\]
+  - {EventID: 4663, ObjectName|contains: [\Microsoft\Credentials\, \Microsoft\Protect\S-1-], ProcessName|contains: [\Users\Public\, \Temp\,
+      \Downloads\, \Desktop\]}
   # Compliance checks list these files without reading them.
   listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104]}
   passed_on: [{PipedTo: &readers [copy-item, get-content, select-string, compress-archive, get-itemproperty]}, {PipedTo: foreach-object,
@@ -414,6 +429,7 @@ detection:
   - Command|contains: [krshowkeymgr, get-vaultcredential, get-webcredentials, enum-creds, get-credmancreds]
   - Command|contains|all: [credentials.passwordvault, retrieveall]
   - Command|contains|all: [credenumerate, advapi32, credentialblob]
+  - {Tool: [findstr, find, select-string], Tools: cmdkey, CommandSource: process, SearchPattern|contains: [admin, domain]}
   backup: {EventID: 5376, Channel: Security}
   condition: command or backup
 ---
@@ -436,6 +452,7 @@ detection:
   - Command|contains|all: [--remote-debugging-port, --headless, \user data]
   - {Tool: [copy, xcopy, robocopy, copy-item, esentutl], Arguments|endswith: [\cookies.sqlite, \user data\local state, \web data, \webcachev01.dat]}
   - {Tool|startswith: sqlite, Arguments|endswith: [cookies.sqlite, cookies, login data, web data]}
+  - {Arguments|startswith: --remote-debugging-, Arguments: --restore-last-session, Arguments|contains: \user data}
   cleanup:
   - {Tool: [del, erase, rd, rmdir, remove-item]}
   - {Tool: [get-childitem, get-item, join-path], PipedTo: [null, remove-item], Tools: remove-item}
@@ -459,7 +476,7 @@ advice_zh: 向用户核实是否本人操作。如不是，隔离主机，并重
 level: medium
 proves: credential_theft victim:suspicious
 tags: [attack.t1555, attack.t1552.002]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   reader: [{Tool: [copy, xcopy, robocopy, copy-item, type, more, findstr, get-content, get-itemproperty, get-childitem, dir, 7z, rar]}, {Tool: reg, Arguments: [query, export, save]}]
   store:
@@ -471,6 +488,11 @@ detection:
   - Command|contains|all: [veeambackup, password, credentials, select]
   - Command|contains|all: [mms_management_agent, encrypted_configuration]
   - Command|contains: [get-aadintsynccredentials, get-keepassdatabasekey, '[veeam.backup.common.protectedstorage]']
+  - {EventID: 4663, ObjectName|contains: [\FileZilla\sitemanager.xml, \FileZilla\recentservers.xml, \WinSCP 2\Sessions, \Profiles\Outlook\9375CFF0,
+      \Windows Messaging Subsystem\Profiles, \wallet.dat], ProcessName|contains: [\Users\Public\, \Temp\, \AppData\Roaming\, \Microsoft.NET\]}
+  - {Tool: [reg, get-itemproperty],
+      Command|re: '^(reg (query|export|save)|get-itemproperty) .*\\(openssh\\agent\\keys|intelliforms\\storage2|snmp\\parameters\\validcommunities)',
+      CommandSource: process}
   # Compliance checks list these files without reading them.
   listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104]}
   passed_on: [{PipedTo: &readers [copy-item, get-content, select-string, compress-archive, get-itemproperty]}, {PipedTo: foreach-object,
@@ -585,7 +607,7 @@ level: medium
 proves: none
 routine: setting
 tags: [attack.t1552.004, attack.t1649]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   command:
   - {Tool: certutil, Arguments: -exportpfx}
@@ -593,6 +615,8 @@ detection:
   - {Tool: [dir, where, findstr, get-childitem], Arguments: [-s, -r, -recurse], Arguments|re: '\*\.(pfx|p12|ppk|pem)$'}
   - {Tool: [type, get-content, copy, xcopy, robocopy, copy-item], Arguments|re: '\\\.ssh\\id_(rsa|ed25519|ecdsa)$'}
   - {Tool: [findstr, find], SearchPattern|re: '^\W*\.(key|pfx|p12|ppk)$|private key'}
+  - {EventID: 1007, Channel|contains: CertificateServicesClient-Lifecycle, ProcessName|contains: [powershell, pwsh, certutil, rundll32, mimikatz]}
+  - {Activity: file_write, Path|endswith: [.pfx, .pvk], Path|contains: [\local_machine_, \current_user_, _exchange_capi_, \cert_system_store_]}
   condition: command
 ---
 name: windows-credential-prompt
@@ -612,6 +636,7 @@ detection:
   tool:
   - {Command|contains: [invoke-loginprompt, invoke-credentialsphish, invoke-credentialphisher, fakelogonscreen]}
   - {Command|contains: promptforcredential, CommandSource: process}
+  - {Command|re: 'promptforcredential\((windows security|windows 安全|[^,)]*(failed|expired|outlook))'}
   condition: (asked and read) or tool
 ---
 name: windows-packet-capture
@@ -651,7 +676,7 @@ detection:
   # These are the rights Replicating Directory Changes All and Replicating Directory Changes In Filtered Set.
   replicated: {EventID: 4662, Properties|contains: [1131f6ad-9c07-11d1-f79f-00c04fc2dcd2, 89e95b76-444d-4c62-991a-0facbeda640c,
     Replicating Directory Changes All]}
-  expected: [{SubjectUserName|endswith: $}, {SubjectUserName|startswith: MSOL_}]
+  expected: [{SubjectUserName|endswith: $}, {SubjectUserName|re: '^MSOL_[0-9a-f]{12}$'}]
   command: {Command|contains: get-adreplaccount -}
   condition: (replicated and not expected) or command
 ---
@@ -726,6 +751,9 @@ detection:
   - Command|contains: [' createnetonly /program:', ' monitor /interval:', ' harvest /interval:', ' dump /luid:', ' dump /service:krbtgt', ' /impersonateuser:',
       invoke-kerberoast, get-domainspnticket, request-spnticket, invoke-asreproast, get-asrephash, invoke-rubeus, kerberosrequestorsecuritytoken, getuserspns,
       getnpusers]
+  - {Arguments: [userenum, passwordspray, bruteuser], Arguments|re: '^--(dc|domain)$|^-d$'}
+  - {Arguments: [brute, spray], Arguments|startswith: [-password=, -passwords=]}
+  - {Arguments: [dump, triage, klist], Arguments|all: [-nowrap]}
   program: {OriginalProgram: [rubeus, kekeo, krbrelay, krbrelayup]}
   ticket_file: {Path|endswith: [.kirbi, .ccache]}
   logon_process: {EventID: 4611, LogonProcessName: User32LogonProcesss}

@@ -46,6 +46,11 @@ detection:
   - {EventID: [23, 26], TargetFilename|endswith: [\ConsoleHost_history.txt, .pf, \Default.rdp, '\u_ex*.log'], Image|endswith: [\cmd.exe,
       \powershell.exe, \pwsh.exe]}
   - {Tool: cmd, Command|re: '\b(ping|timeout|choice) [^&]*&+ ?(del|erase) ', ParentFolder: [shared, downloads, desktop, received]}
+  - {EventID: [23, 26], TargetFilename|contains: [\Terminal Server Client\Cache\, \Recent\AutomaticDestinations\, \Logging\CmdletInfra\,
+      \localhost_access_log, \Amcache.hve], Image|endswith: [\cmd.exe, \powershell.exe, \pwsh.exe]}
+  - {Tool: [set-content, out-file], Command|contains: [consolehost_history, historysavepath]}
+  - {Tool: [del, erase], Tools: [ping, choice], Arguments|endswith: .exe, ArgumentFolder: [shared, app_data, downloads, desktop],
+      CommandSource: process}
   condition: erased
 ---
 name: windows-audit-disabled
@@ -72,6 +77,13 @@ detection:
   - {Command|re: '(\bset |\bsetx |\$env:)complus_etw(enabled|flags) ?[= ] ?0'}
   - {Tool: [taskkill, stop-process], Arguments|re: '^(sysmon(64)?|winlogbeat|nxlog)(\.exe)?$'}
   - {Tool: auditpol, Arguments: -restore, ArgumentFolder: [shared, windows_temp, user_temp]}
+  - {Tool: auditpol, Arguments|all: [-set], Arguments: [-exclude, -sd]}
+  - {Tool: wmic, Arguments: [stopservice, changestartmode, terminate, delete], Command|re: '\b(eventlog|sysmon(64)?)\b'}
+  - {Tool: [get-service, get-process], Arguments: [eventlog, 'sysmon*'], PipedTo: [stop-service, stop-process]}
+  - {Tool: wevtutil, Arguments: [um, uninstall-manifest], Arguments|contains: sysmon}
+  - {Command|contains: .logpipelineexecutiondetails, Command|re: 'logpipelineexecutiondetails ?= ?\$false'}
+  - {Key|endswith: '\winevt\channels\\*\enabled', Value: '0', Program: [powershell, pwsh, wscript, cscript]}
+  - {Key|contains: \services\sysmondrv\parameters\, Program: [reg, regedit, powershell, pwsh]}
   policy:
     EventID: 4719
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
@@ -181,6 +193,9 @@ detection:
       \disallowexploitprotectionoverride, '\asr\rules\\*'], Value: '0'}
   - Key|contains: \controlled folder access\allowedapplications\
   - {Key|contains: defaultaction\, Value: ['6', '9']}
+  - {Key|endswith: [\disableantimalware, \disablerawwritenotification, \disableremovabledrivescanning, \disablegenericreports,
+      \forcedefenderpassivemode], Value: '1'}
+  - {Key|endswith: [\exploitguard_asr_rules, \realtimesignaturedelivery, \allowfastservicestartup], Value: '0'}
   other:
   - Key|endswith: [\services\windefend\start, \services\wdfilter\start, \services\wdnissvc\start, \services\wdboot\start, \services\wdnisdrv\start,
       \services\sense\start,
@@ -189,6 +204,8 @@ detection:
   - {Key|endswith: \windows script\settings\amsienable, Value: '0'}
   - Key|contains: '{fdb00e52-a214-4aa1-8fba-4357bb0072ec}\inprocserver32'
   - {Key|contains: \microsoft\amsi\providers\, Program: [reg, regsvr32, powershell, pwsh]}
+  - {Key|re: '\\services\\(windefend|wdfilter|wdboot|sense)\\(imagepath|.*\\altitude)$', Program: [reg, regedit, powershell, pwsh]}
+  - {Key|endswith: \pendingfilerenameoperations, Value|contains: [msmpeng, mssense, csfalcon, zhudongfangyu], Program: [reg, powershell, pwsh]}
   managed:
     Program: [msmpeng, svchost, ccmexec, 360tray, 360safe, zhudongfangyu, hipsdaemon, hipsmain, qqpcrtp]
     ProgramPath|contains: [':\program files', ':\programdata\microsoft\windows defender\', ':\windows\system32\', ':\windows\ccm\']
@@ -204,6 +221,9 @@ detection:
   - {Tool: remove-mppreference, Arguments|startswith: [-attacksurfacereductionrules, -controlledfolderaccessprotected]}
   - {Tool: systemsettingsadminflows, Arguments: defender, ParentKind: [shell, script_host]}
   - {Tool: [rd, rmdir, del, remove-item], Arguments|contains: \microsoft\windows defender}
+  - {Tool: [mklink, ren, move, rename-item], Arguments|contains: [\windows defender\platform, \msmpeng.exe, \wdfilter.sys, \system32\amsi.dll]}
+  - {Tool: regsvr32, Arguments: -u, Arguments|contains: \windows defender\}
+  - {Tool: set-mppreference, Arguments|re: '^-(enablecontrolledfolderaccess|enablenetworkprotection|(l|m|h|s|unk)tdefac)=(0|6|allow)$'}
   installed: {Tool: add-mppreference, Command|re: '^add-mppreference -exclusion\w+ [a-z]:\\program files( \(x86\))?\\[^,:]+$'}
   removed: {DeletedKey|contains: '\microsoft\amsi\providers\{'}
   own_log: {Provider_Name: Microsoft-Windows-Windows Defender}
@@ -230,7 +250,8 @@ detection:
     Command|contains: [windefend, msmpeng, wdfilter, wdnissvc, 360tray, 360safe, 360sd, 360rp, 360ent, zhudongfangyu, hipstray, hipsdaemon, hipsmain,
       usysdiag, sysdiag, qqpcrtp, qqpctray, kxetray, kxescore, ravmond, qaxsafe, qaxentclient, edr_agent, edr_monitor, sfavsvc, safedog, yunsuo, aliyundun,
       ekrn, ntrtscan, ccsvchst, sepmasterservice, mcshield, savservice, sophos, csfalcon, kaspersky, mcafee, sentinelagent, cylance, carbonblack,
-      cbdefense, mssense, mbamservice, crowdstrike, antivirus]
+      cbdefense, mssense, mbamservice, crowdstrike, cyserver, xagt, tmlisten, avastsvc, bdservicehost, elasticendpoint, symantec endpoint,
+      windows defender, antivirus]
   stop:
   - Tool: [taskkill, tskill, pskill, pssuspend, ntsd, stop-process, stop-service]
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled]}
@@ -238,6 +259,8 @@ detection:
   - {Tool: fltmc, Arguments: unload}
   - {Tool: wmic, Arguments: [delete, terminate, uninstall, stopservice, changestartmode]}
   - PipedTo: [stop-process, stop-service]
+  - {Tool: [suspend-service, remove-service]}
+  - {Tool: [sc, psservice], Arguments: [pause, stop]}
   installer: [{ParentKind: installer}, {ParentFolder: installed, ParentImage|contains: [\360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}]
   condition: product and stop and not installer
 ---
@@ -279,13 +302,18 @@ detection:
   - {Tool: [netsh, new-netfirewallrule], Arguments: [action=block, -action=block], Arguments|contains: [msmpeng, mssense, windefend, winlogbeat,
       nxlog]}
   - {Tool: [stop-service, set-service], Arguments: mpssvc, Command|contains: [stop, disabled]}
+  - {Key|contains: \firewallpolicy\firewallrules\, Value|contains: ['action=block*msmpeng', 'action=block*mssense',
+      'action=allow*app=c:\users\public\']}
+  - {Tool: netsh, Arguments: allowedprogram, ArgumentFolder: [shared, user_temp, windows_temp]}
+  - {Tool: [new-netqospolicy, add-dnsclientnrptrule], Arguments|contains: [msmpeng, mssense, endpoint.security.microsoft]}
   setting:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
+  - {Provider_Name|contains: Firewall, EventID: [2033, 2059], ModifyingApplication|endswith: [\netsh.exe, \powershell.exe]}
   added: {Provider_Name|contains: Firewall, EventID: [2004, 2071, 2097]}
   inbound: {Direction: 1, Action: 3}
   any_traffic: {ApplicationPath: null, ServiceName: null, LocalPorts: [null, '\*'], Protocol: [6, 17, 256], RemoteAddresses: '\*'}
-  store_app: {ModifyingApplication|endswith: \svchost.exe}
+  store_app: {ModifyingApplication|endswith: ':\Windows\System32\svchost.exe'}
   odd_program: {ApplicationPath|contains: [\Users\Public\, \Windows\Temp\, \Windows\Tasks\, \PerfLogs\, \powershell.exe, \rundll32.exe]}
   blocked: {Action: 2, ApplicationPath|contains: [\Windows Defender, \360safe\, \Huorong\, \QAX\, \Sangfor\, \winlogbeat, \nxlog]}
   condition: disabled or setting or (added and (blocked or (inbound and (odd_program or (any_traffic and not store_app)))))
@@ -331,11 +359,20 @@ detection:
       Value: '1'}
   - {Key|endswith: \explorer\smartscreenenabled, Value: 'off'}
   - {Key|endswith: [\associations\lowriskfiletypes, \associations\modriskfiletypes], Value|contains: [.exe, .bat, .vbs, .hta]}
+  - {Key|endswith: [\system\filteradministratortoken, \system\enablesecureuiapaths, \system\enableinstallerdetection, \phishingfilter\enabledv9,
+      \edge\smartscreenenabled, '\srpv2\\*\enforcementmode', \codeidentifiers\transparentenabled, \print\rpcauthnlevelprivacyenabled,
+      \ole\appcompat\requireintegrityactivationauthenticationlevel, \memory management\moveimages], Value: '0'}
+  - {Key|endswith: [\kernel\disableexceptionchainvalidation, \netlogon\parameters\refusepasswordchange, \security\disablesecuritysettingscheck,
+      \credentialsdelegation\allowdefcredentialswhenntlmonly], Value: '1'}
+  - {Key|endswith: [\zones\3\1201, \zones\3\1004, \zones\3\1806], Value: '0'}
+  - {Key|contains: [\explorer\disallowrun\, \safer\codeidentifiers\0\paths\], Value|contains: [msmpeng, defender, 360tray, 360safe, hipstray, avp.exe,
+      kaspersky, malwarebytes, eset]}
   command:
   - {Command|re: 'fsutil behavior set symlinkevaluation .{0,20}r2[lr]:1'}
   - {Tool: set-processmitigation, Arguments: -disable}
   - {Tool: wmic, Arguments: stdregprov, Arguments|re: '^(set\w+value|createkey|delete(key|value))$'}
   - {Tool: [reg, regedit, regini], Arguments: [import, -s], ArgumentFolder: shared}
+  - {Tool: bcdedit, Command|re: ' (nx alwaysoff|disableelamdrivers (yes|on|true))|disable-lsa-iso'}
   unlocked: {DeletedKey|endswith: \environment\__pslockdownpolicy}
   managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec], ProgramFolder: protected}
   condition: (weakened or command or unlocked) and not managed
@@ -476,9 +513,11 @@ detection:
   - {EventID: [1121, 1126, 1127]}
   - {EventID: 5013, ChangedType: Blocked}
   - {EventID: 5013, Changed Type: Blocked}
+  - {EventID: [1122, 1123], ProcessName|contains: [\Users\Public\, \winword.exe, \excel.exe, \wscript.exe, \mshta.exe]}
   # The rule that guards LSASS also stops many ordinary programs that list processes.
   routine: {ID: 9E6C4E1F-7D60-472F-BA1A-A39EF669E4B2}
-  condition: blocked and not routine
+  dropped: {ProcessName|contains: [\Users\Public\, \Downloads\, \Desktop\, \rundll32.exe, \powershell.exe]}
+  condition: blocked and (dropped or not routine)
 ---
 name: windows-audit-settings-changed
 title: A user changed what is audited or who controls the audit
@@ -517,7 +556,7 @@ detection:
   - {Key|contains: \services\eventlog\, Key|endswith: \maxsize, Value|re: '^\d{1,6}$', Program: [reg, powershell, pwsh]}
   locked: {Key|endswith: [\customsd, \channelaccess], Key|contains: [\eventlog\, \winevt\channels\], Value|contains: '(d;', Program: [reg, powershell, pwsh]}
   deleted: {Provider_Name: Microsoft-Windows-Sysmon, EventID: [23, 26], TargetFilename|contains: \winevt\Logs\}
-  routine: [{Image|endswith: \svchost.exe}, {TargetFilename|contains: \Archive-}]
+  routine: [{Image|endswith: ':\Windows\System32\svchost.exe'}, {TargetFilename|contains: \Archive-}]
   condition: shrunk or locked or (deleted and not routine)
 ---
 name: windows-user-tools-disabled
@@ -578,6 +617,8 @@ detection:
   - {Provider_Name: Service Control Manager, EventID: 7040, param4: [MpsSvc, BFE, wscsvc, Sense, SecurityHealthService], param3: [disabled, 已禁用, 禁用]}
   - {Key|endswith: [\services\mpssvc\start, \services\bfe\start, \services\wscsvc\start], Value: '4'}
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled], Arguments|re: '^(bfe|wscsvc|sense|securityhealthservice)$'}
+  - {Key|endswith: [\services\sysmondrv\imagepath, \services\eventlog\imagepath], Program: [reg, powershell, pwsh]}
+  - {Tool: [stop-service, remove-service], Arguments: [bfe, wscsvc, sense, securityhealthservice]}
   installed: {ProgramPath|contains: [':\program files', \system32\services.exe]}
   condition: disabled and not installed
 ---
@@ -620,6 +661,10 @@ detection:
   - DeletedKey|contains: [\powershell\scriptblocklogging, \powershell\modulelogging, \powershell\transcription, \deviceguard\scenarios\,
       \windows defender exploit guard\, \windows\srpv2, \services\sysmon, \autologger\eventlog-, \autologger\defender,
       \eventforwarding\subscriptionmanager]
+  - {DeletedKey|endswith: [\system\consentpromptbehavioradmin, \ldapserverintegrity, \ldapenforcechannelbinding, \restrictnullsessaccess,
+      \strongcertificatebindingenforcement, \restrictsendingntlmtraffic, \restrictdriverinstallationtoadministrators,
+      \blockcontentexecutionfrominternet, \services\wdboot, \services\wdnissvc, \services\wscsvc, \services\securityhealthservice, \services\vss,
+      \microsoft\amsi\providers, \policies\microsoft\windowsfirewall]}
   windows: {Program: [svchost, services, tiworker, trustedinstaller, poqexec, setuphost, msiexec, msmpeng, mmc, wevtutil, ccmexec, omadmclient,
       'sysmon*'], ProgramFolder: protected}
   condition: deleted and not windows
@@ -639,10 +684,20 @@ detection:
   exploit: {Provider_Name: [Microsoft-Windows-Audit-CVE, Audit-CVE], EventID: [1, 2]}
   # These are the guards against shellcode: filters of exports and imports, and checks of the stack and the caller.
   mitigated: {Provider_Name: Microsoft-Windows-Security-Mitigations, EventID: [14, 16, 18, 20, 22, 24]}
-  netlogon: {Provider_Name: NETLOGON, EventID: [5827, 5828]}
+  netlogon:
+  - {Provider_Name: NETLOGON, EventID: [5827, 5828]}
+  - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: kali}
   # The signature of a ticket is wrong, or a certificate belongs to another account.
   kerberos: {Provider_Name|endswith: Kerberos-Key-Distribution-Center, EventID: [40, 41, 43]}
   # These are a monitored pattern, a broken RPC message, a valid account that may not use Remote Desktop, and a flood.
-  audited: {Channel: Security, EventID: [4618, 4816, 4825, 5148]}
-  library: {Provider_Name: Microsoft-Windows-DHCP-Server, EventID: [1031, 1032, 1034]}
-  condition: exploit or mitigated or netlogon or kerberos or audited or library
+  audited:
+  - {Channel: Security, EventID: [4618, 4816, 4825, 5148]}
+  - {Channel: Security, EventID: [4961, 4962, 4822, 4823]}
+  library:
+  - {Provider_Name: Microsoft-Windows-DHCP-Server, EventID: [1031, 1032, 1034]}
+  - {Channel|contains: CodeIntegrity, EventID: [3021, 3023, 3032, 3036]}
+  antivirus:
+  - {Channel: Application, Provider_Name|contains: [Symantec, McLogEvent, Sophos, ESET, Kaspersky, Trend Micro, Malwarebytes],
+        Data|contains: [Trojan., Trojan/, Troj/, Backdoor., HackTool, Mimikatz, Meterpreter, Webshell, Ransom.]}
+  - {Provider_Name: Microsoft Antimalware, EventID: [1006, 1116, 1117]}
+  condition: exploit or mitigated or netlogon or kerberos or audited or library or antivirus

@@ -211,11 +211,13 @@ logsource: {product: windows, category: activity}
 detection:
   attached: {EventID: 5136, AttributeLDAPDisplayName: [msDS-KeyCredentialLink, altSecurityIdentities], OperationType: '%%14674'}
   # Computers, AD FS and directory synchronisation write the keys of Windows Hello.
-  enrolment: [{SubjectUserName|endswith: $}, {SubjectUserName|startswith: MSOL_}]
+  enrolment: [{SubjectUserName|endswith: $}, {SubjectUserName|re: '^MSOL_[0-9a-f]{12}$'}]
   command:
   - Command|re: 'whisker\S* .{0,80}(add /target:|--action add)'
   - Command|re: ' shadow (auto|add) .{0,120}-account '
-  condition: (attached and not enrolment) or command
+  # A computer enrols only its own key, and maps no certificates.
+  foreign: [{SubjectUserName|endswith: $, ObjectClass: user}, {AttributeLDAPDisplayName: altSecurityIdentities}]
+  condition: (attached and (foreign or not enrolment)) or command
 ---
 name: windows-account-weakened
 title: An account's password was made easier to steal
@@ -244,6 +246,9 @@ detection:
   - Command|contains: [-doesnotrequirepreauth, -allowreversible, -usedeskeyonly, -passwordnotrequired]
     Command|re: ' -(doesnotrequirepreauth|allowreversiblepasswordencryption|usedeskeyonly|passwordnotrequired)[ :](\$true|1)'
   - Command|re: ' -accountnotdelegated[ :](\$false|0)'
+  - {Tool: net, Arguments|all: [user, -passwordreq=no]}
+  - {Tool: [dsmod, dsadd], Arguments: -reversiblepwd=yes}
+  - {Tool: [set-aduser, set-adobject], Command|re: '-kerberosencryptiontype (des|rc4)( |$)|useraccountcontrol ?= ?(4194304|4194816|4260352)'}
   # Setup lets the accounts that it makes do without a password.
   setup: {SubjectUserSid: S-1-5-18, UserAccountControl|contains: '%%2082'}
   encryption: {UserAccountControl|contains: ['%%2091', '%%2095', '%%2096']}
@@ -292,7 +297,7 @@ tags: [attack.t1098]
 logsource: {product: windows, service: security}
 detection:
   reset: {EventID: 4724, TargetSid|endswith: ['-500', '-502']}
-  routine: [{SubjectUserName|endswith: $}, {SubjectUserSid: S-1-5-18}, {SubjectUserSid|fieldref: TargetSid}]
+  routine: [{SubjectUserName|endswith: $, SubjectUserSid: null}, {SubjectUserSid: S-1-5-18}, {SubjectUserSid|fieldref: TargetSid}]
   condition: reset and not routine
 ---
 name: windows-password-changed-by-other
@@ -308,7 +313,7 @@ tags: [attack.t1098, attack.t1550.002]
 logsource: {product: windows, service: security}
 detection:
   changed: {EventID: 4723, SubjectUserSid|startswith: S-1-5-21-, TargetSid|startswith: S-1-5-21-}
-  routine: [{SubjectUserName|endswith: $}, {SubjectUserSid|fieldref: TargetSid}]
+  routine: [{SubjectUserName|endswith: $, SubjectUserSid: null}, {SubjectUserSid|fieldref: TargetSid}]
   condition: changed and not routine
 ---
 name: windows-dsrm-backdoor
@@ -444,6 +449,9 @@ detection:
   - {EventID: 541, Setting|contains: GlobalQueryBlockList}
   - {Key|endswith: \dns\parameters\enableglobalqueryblocklist, Value: '0'}
   - Command|contains: [/enableglobalqueryblocklist 0, set-dnsserverglobalqueryblocklist -, new-adidnsnode -, invoke-dnsupdate -]
+  - {EventID: [22, 3008], QueryName|contains: 1UWhRCAAAAA}
+  - {Arguments|contains: 1uwhrcaaaaa}
+  - {Tool: [dnscmd, 'add-dnsserverresourcerecord*'], Arguments: [wpad, '-name=\*'], Command|contains: add}
   condition: made
 ---
 name: windows-certificate-other-name

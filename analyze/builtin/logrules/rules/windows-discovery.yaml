@@ -43,12 +43,16 @@ detection:
   - Command|contains: [' -sc trustdmp', ' -sc dclist', ' -sc admincountdmp', ' -sc computers_pwdnotreqd', ' -f objectcategory=', ' -f (objectcategory=']
   - {Tool|startswith: adfind}
   - {Command|re: '\bget-(net|domain)(ou|site|subnet|fileserver|dfsshare|gpolocalgroup)( -|$| ?\|)', CommandSource: process}
+  - {Arguments|re: '^-sc=(u:|c:|g:|adinfo|dcmodes|domainlist|gpodmp|oudmp|exchaddresses|computers_active)'}
+  - {Arguments|all: [-default, -s=base], Arguments|contains: [lockout, pwd]}
+  - {Arguments: [--bhdump, --certdump, --zipfilename, --nosavecache]}
   program:
   - Program: &tools [sharphound, adfind, sharpview, rusthound, soaphound, snaffler, adrecon]
   - OriginalProgram: *tools
   output:
   - Path|endswith: _bloodhound.zip
   - Path|re: '\\\d{14}_computers\.json$'
+  - {Path|endswith: .json, Path|re: '\\\d{14}_(gpos|ous|containers)\.json$'}
   condition: command or program or output
 ---
 name: windows-weak-account-search
@@ -235,7 +239,7 @@ advice_zh: 核实扫描是否经过批准。如没有，隔离主机，并排查
 level: medium
 proves: intrusion victim:suspicious
 tags: [attack.t1018, attack.t1046]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   scan:
   - {Tool|startswith: [fscan, kscan, ladon, nbtscan, masscan, netspy, crackmapexec, netexec], CommandSource: process}
@@ -249,6 +253,9 @@ detection:
   - {Command|contains: tcpclient, Command|re: '\b\d{1,4}\.\.\d{3,5}\)? ?(\||\{).{0,160}tcpclient'}
   - {CommandSource: process, Arguments: [-ss, -st, -sv, -sn, -pn, '-p=*,*'], Arguments|re: '^\d+\.\d+\.\d+\.\d+/(16|24)$'}
   - {Tool: [nmap, zenmap, naabu, rustscan, nimscan, gogo], CommandSource: process, Arguments|re: '^\d+\.\d+\.\d+\.[\d*]'}
+  - {Activity: process_creation, OriginalProgram: [advanced_ip_scanner, advanced_port_scanner, netscan, nbtscan, ladon, 'kportscan*']}
+  - {Activity: file_write, Path|contains: [\temp\advanced ip scanner, \temp\advanced port scanner]}
+  - {Tool: pingcastle, Arguments: --scanner}
   condition: scan
 ---
 name: windows-base-discovery-command

@@ -89,8 +89,10 @@ tags: [attack.t1204.004]
 logsource: {product: windows, category: registry_write}
 detection:
   dialog: {Key|contains: [\explorer\runmru\, \explorer\typedpaths\]}
-  program: {Value|contains: [powershell, pwsh, mshta, 'curl ', msiexec, certutil, 'cmd /c', 'cmd.exe /c']}
-  remote: {Value|contains: ['http:', 'https:', ' -enc', ' -w h', ' -w 1', 'iex ', 'iex(', '|iex']}
+  program: {Value|contains: [powershell, pwsh, mshta, 'curl ', msiexec, certutil, rundll32, regsvr32, bitsadmin, wmic, conhost, finger, wscript,
+      'cmd /c', 'cmd.exe /c']}
+  remote: {Value|contains: ['http:', 'https:', ' -enc', ' -w h', ' -w 1', 'iex ', 'iex(', '|iex', '| iex', '|cmd', '| cmd', ' -e ', captcha,
+      not a robot, '@ssl\']}
   condition: dialog and program and remote
 ---
 name: windows-script-suspicious
@@ -276,8 +278,11 @@ detection:
   code:
   - TargetFilename|contains: ['.hta:', '.scr:', '.pif:', '.vbe:', '.jse:', '.wsf:', '.xll:', '.iqy:', '.settingcontent-ms:']
   - {TargetFilename|contains: ['.exe:', '.lnk:', '.vbs:', '.js:', '.bat:'], TargetFilename|re|i: '\.(docx?|xlsx?|pdf|wps|jpg|txt) *\.[a-z]+:'}
-  double: {Activity: file_write, Path|endswith: [.exe, .scr, .vbs, .hta, .bat, .ps1],
-      Path|re: '\.(docx?|xlsx?|pptx?|pdf|wps|rtf|jpg|png) *\.[a-z1]+$'}
+  double:
+  - {Activity: file_write, Path|endswith: [.exe, .scr, .vbs, .hta, .bat, .ps1],
+        Path|re: '\.(docx?|xlsx?|pptx?|pdf|wps|rtf|jpg|png) *\.[a-z1]+$'}
+  - {Activity: file_write, Path|endswith: [.js, .jse, .wsf, .com, .pif, .cmd, .iso],
+      Path|re: '\\(downloads|desktop|temp)\\[^\\]+\.(docx?|xlsx?|pdf|rtf|jpg) *\.[a-z]+$'}
   condition: (marked and code) or double
 ---
 name: windows-archive-starts-script
@@ -360,7 +365,8 @@ logsource: {product: windows, category: file_write}
 detection:
   program: {Path|endswith: [.exe, .dll, .scr, .sys]}
   script:
-    Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace]
+    Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace, certoc, certreq,
+      desktopimgdownldr, imewdbld, regasm, regsvcs, installutil, scrcons, onenote]
     PathFolder: [app_data, user_temp, windows_temp, shared]
   shell:
   - {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl, xcopy, expand, bitsadmin, wscript, cscript, mshta], PathFolder: shared}
@@ -407,9 +413,22 @@ detection:
       'printspoofer*', coercedpotato, printnotifypotato, runascs, selectmyparent, hivenightmare, nopac, azurehound, bloodhound, bloodyad, 'pchunter*',
       'ligolo*', revsocks, 'dnscat*', 'meterpreter*', metsvc, msfvenom, cobaltstrike, grunthttp, gruntstager, goldenpac, ticketer, lookupsid,
       samrdump, chromepass, iepv, passwordfox, bulletspassview, credentialsfileview, nlbrute, crassus, ditsnap, memprocfs, nimgrab, dns2tcpc,
-      psattack, nofilter, sharpsploit, sharpcloud, sharpgpo, sharpspray]
+      psattack, nofilter, sharpsploit, sharpcloud, sharpgpo, sharpspray, sharpgpoabuse, sharpdomainspray, sharpexec, sharpmapexec, sharpnopsexec,
+      sharpchromium, sharpwifigrabber, sharpminidump, sharplocker, sharplogger, sharpstay, sharptask, sharpblock, sharpbypassuac, sharpkiller,
+      sharpview, sharpsqltools, sqlrecon, standin, group3r, grouper2, adfsdump, adcspwn, passthecert, bettersafetykatz, keethief, keefarce, dploot,
+      donpapi, pplmedic, edrkillshifter, edrprison, realblindingedr, kdmapper, dsefix, powertool, powertool64, gmer, dcontrol, purplesharp,
+      stracciatella, powershdll, roguepotato, 'juicypotato*', sweetpotato, 'godpotato*', efspotato, sharpefspotato, sigmapotato, remotepotato0,
+      localpotato, badpotato, tokenvator, beroot, mitm6, 'impacket-*', 'secretsdump_*', 'wmiexec_*', 'smbexec_*', 'atexec_*', 'dcomexec_*',
+      ntdsdumpex, ntdsaudit, routerpassview, vncpassview, dialupass, mspass, rdpv, pstpassword, sniffpass, operapassview, vaultpasswordview, dubrute,
+      snetcracker, 'sliver-*', scarecrow, 'evilginx*']
   - OriginalProgram: *tools
   - Tool: *tools
+  - {Activity: process_creation, OriginalProgram: certify, ProgramFolder: writable}
+  - {Activity: process_creation, Company|contains: [gentilkiwi, cube0x0, Amplia Security, SpecterOps, SecurityXploded]}
+  - {Activity: process_creation, Product: [mimikatz, kekeo, Rubeus, Seatbelt, SharpHound, SafetyKatz, UACMe, winPEAS, Inveigh]}
+  - {Tool: [hydra, john], Arguments|startswith: [--wordlist, --format=nt, 'smb://', 'rdp://', 'ssh://']}
+  - {Tool: certify, Arguments: [find, cas, pkiobjects]}
+  - {Arguments: [smb, winrm, ldap], Arguments|all: [-u], Arguments|re: '^--(sam|lsa|ntds|local-auth|pass-pol|rid-brute)$'}
   function:
   - Tool: [invoke-sharp?ound*, invoke-sharpup, invoke-sharpweb, invoke-sharpview, invoke-seatbelt, invoke-certify, 'invoke-*katz', 'invoke-*potato',
       'invoke-*passwordspray*', 'invoke-*uacbypass*', 'invoke-poshrat*', invoke-wscriptbypassuac, invoke-zerologon, invoke-lazagne,
@@ -419,15 +438,35 @@ detection:
       do-exfiltration, install-ssp, install-servicebinary, write-servicebinary, write-useraddmsi, find-pathdllhijack, find-processdllhijack,
       find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-unquotedservice, get-serviceunquoted, get-foresttrust,
       get-netforesttrust, get-domainforeignuser, set-domainuserpassword, set-macattribute, set-masterbootrecord, enable-duplicatetoken,
-      new-elevatedpersistenceoption, new-userpersistenceoption, copy-vss, 'export-aadint*', 'invoke-aadint*', 'new-aadint*']
+      new-elevatedpersistenceoption, new-userpersistenceoption, copy-vss, 'invoke-sharp?ersist', invoke-sharpdump, invoke-sharpwsus,
+      invoke-sharpsploit, invoke-whisker, invoke-snaffler, invoke-grouper2, invoke-ppldump, invoke-powerdpapi, invoke-powerextract,
+      invoke-tokenduplication, invoke-envbypass, invoke-sdcltbypass, invoke-psuacme, invoke-amsibypass, invoke-winenum, invoke-hostrecon,
+      invoke-egresscheck, invoke-postexfil, invoke-paranoia, invoke-wmicommand, invoke-eventhunter, invoke-reverttoself, invoke-downgradeaccount,
+      invoke-sqlescalatepriv, invoke-sqluncpathinjection, invoke-kerbrute, invoke-aclpwn, invoke-bruteforce, invoke-networkrelay, invoke-socksproxy,
+      invoke-powershellwmi, 'invoke-jsrat*', invoke-cradlecrafter, invoke-dosfuscation, invoke-psimage, get-sqlinstancedomain, get-sqlserverlinkcrawl,
+      get-registryalwaysinstallelevated, get-regalwaysinstallelevated, 'get-modifiable*', get-wlan-keys, get-passhints, get-browserdata,
+      'get-remote*accounthash', get-remotecachedcredential, get-remotelsakey, get-domainforeigngroupmember, get-domaintrustmapping, get-usbkeystrokes,
+      find-domainprocess, find-domainuserevent, find-domainlocalgroupmember, 'find-*localadminaccess', find-keepassconfig, find-allvulns,
+      add-persistence, add-regbackdoor, add-constraineddelegationbackdoor, set-dcshadowpermissions, set-domainobject, set-criticalprocess,
+      new-domainuser, mount-volumeshadowcopy, out-encodedcommand, out-compresseddll, 'out-obfuscated*', out-dnstxt, start-webcamrecorder,
+      start-captureserver, 'export-aadint*', 'invoke-aadint*', 'new-aadint*']
   script:
   - {Tool: [import-module, powershell, invoke-webrequest, curl],
       Arguments|re: &scripts '(^|[\\/])(powerview|powerup(sql)?|powersploit|powermad|powercat|nishang|sharphound|privesccheck|mailsniper|winpwn|inveigh)\.ps[dm]?1$'}
   - Tool|re: *scripts
   - {Activity: file_write, Path|re: *scripts}
-  file: {Activity: file_write, Path|endswith: [\mimikatz.exe, \mimikatz.log, \rubeus.exe, \lazagne.exe, \sharphound.exe, \fgdump.exe, \fgexec.exe,
-      \pwdump.exe, \cachedump.exe, \wce_ccache, \wce_krbtkts, .pwdump]}
-  workstation: [{EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER]}, {EventID: 4776, Workstation: *clients},
-      {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}]
+  file:
+  - {Activity: file_write, Path|endswith: [\mimikatz.exe, \mimikatz.log, \rubeus.exe, \lazagne.exe, \sharphound.exe, \fgdump.exe, \fgexec.exe,
+        \pwdump.exe, \cachedump.exe, \wce_ccache, \wce_krbtkts, .pwdump]}
+  - {Activity: file_write, Path|endswith: [.exe, .dll, .ps1, .py, .zip, .7z],
+      Path|re: '\\(invoke-)?(mimikatz|kekeo|rubeus|lazagne|safetykatz|sharp(hound|katz|dump|dpapi|view|ersist)|pwdump|gsecdump|nanodump|ppldump|secretsdump|crackmapexec|netexec|kerbrute|kerberoast|winpeas|printspoofer|(juicy|god|sweet|rogue|bad|efs)potato|krbrelay|petitpotam|inveigh|edrsilencer|powersploit)[\w.-]*$'}
+  - {Activity: file_write, Path|contains: ['\_mei*\nxc\', '\_mei*\cme\', '\_mei*\impacket', '\_mei*\pypykatz', '\_mei*\lazagne', \.nxc\, \.cme\,
+      \adrecon-report-, \fgdump-log, _certipy., \dumpsvc.exe, \dumpext.dll, \servpw.exe, \servpw64.exe, \pstgdump.exe]}
+  workstation:
+  - {EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER]}
+  - {EventID: 4776, Workstation: *clients}
+  - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}
+  - {EventID: [4673, 4674, 4703, 4798, 4799], ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
+  - {EventID: [5441, 5447], FilterName: Custom Outbound Filter}
   service: {Service: [krbscm, btobto, metsvc, uacbypassedservice]}
   condition: named or function or script or file or workstation or service

@@ -117,7 +117,8 @@ detection:
   core: {Program: [svchost, lsass, services, csrss, wininit, winlogon, smss, spoolsv, lsm, taskhost, taskhostw], ParentImage|endswith: .exe}
   system: {ParentProgram: [services, wininit, smss, svchost, msmpeng, mrt, rpcnet, ngen, tiworker]}
   snapshot: {Program|fieldref: ParentProgram}
-  condition: core and not system and not snapshot
+  imitated: {ParentFolder: [shared, user_temp, windows_temp, downloads, desktop, received, app_data]}
+  condition: core and (imitated or not (system or snapshot))
 ---
 name: windows-system-process-starts-shell
 title: A core process of Windows started a shell
@@ -288,6 +289,7 @@ detection:
   - {Arguments|re: '^(everyone|\*s-1-1-0):\S*f', ArgumentFolder: [shared, system, windows_temp, user_temp]}
   - {Arguments|re: '^-deny=(system|administrators|\*s-1-5-(18|32-544)):'}
   - Arguments|re: '\\system32\\drivers\\[^\\]+\.sys$'
+  - {Arguments|re: '^-(deny|d)=(everyone|\*s-1-1-0|system)\b', ArgumentFolder: [shared, app_data, program_data, installed]}
   condition: tool and file
 ---
 name: windows-system-program-loads-stray-library

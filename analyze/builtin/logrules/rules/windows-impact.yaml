@@ -50,6 +50,9 @@ detection:
   - {Tool: bcdedit, Arguments: [-delete, -import]}
   - {Tool: [del, remove-item, rd, rmdir], Arguments|contains: [\system volume information, \windowsimagebackup]}
   - {Key|endswith: [\services\vss\start, \services\wbengine\start], Value: '4'}
+  - {Tool: [remove-wbbackupset, remove-wbcatalog]}
+  - {Tool: [wmic, invoke-cimmethod, invoke-wmimethod], Arguments|all: [systemrestore, disable]}
+  - {Tool: schtasks, Arguments|all: ['*\systemrestore\sr', -delete]}
   routine:
   - Arguments: [-oldest, -deleteoldest, -keepversions, -maxsize=unbounded]
   - ProgramPath|endswith: ':\windows\system32\svchost.exe'
@@ -130,6 +133,8 @@ detection:
   - {Tool: clear-disk, Arguments|all: [-removedata, -confirm=$false]}
   - {Tool: dd, Arguments|contains: 'of=*physicaldrive'}
   - {CommandSource: process, Tool: [rd, rmdir, del], Arguments: -s, Arguments|re: '^[a-z]:\\(\*(\.\*)?)?$'}
+  - {EventID: [4656, 4663], ObjectName|endswith: ZZZZ.ZZZ}
+  - {EventID: [11, 23, 26], TargetFilename|endswith: ZZZZ.ZZZ}
   condition: wiped
 ---
 name: windows-step-ransom-note
@@ -189,10 +194,13 @@ advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机
 level: high
 proves: mining victim:conclusive
 tags: [attack.t1496]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   miner:
   - Arguments|startswith: ['-o=stratum', '--url=stratum', '--pool=stratum', '-pool=stratum', '-p=stratum', --donate-level, --randomx-,
       --coin=monero, -a=rx/, --algo=rx/, -a=cryptonight, --algo=cryptonight]
   - Tool: [xmrig, xmr-stak, minerd, nbminer, lolminer, phoenixminer]
+  - {Activity: process_creation, OriginalProgram: xmrig}
+  - {EventID: 22, QueryName|endswith: [pool.minexmr.com, pool.supportxmr.com, gulf.moneroocean.stream, pool.hashvault.pro, auto.c3pool.org,
+      xmr.2miners.com, 'xmr-*.nanopool.org']}
   condition: miner

@@ -70,6 +70,7 @@ detection:
   - ParentProgram: ['paexec-*', remcomsvc, csexecsvc, winexesvc]
   - PipeName|contains: &pipes [paexec, remcom_, csexecsvc, ahexec]
   - {ShareName|endswith: \IPC$, RelativeTargetName|contains: *pipes}
+  - {Activity: file_write, Path|endswith: [\remcomsvc.exe, \csexecsvc.exe, \winexesvc.exe, '\windows\paexec-*.exe']}
   # The service can be renamed, but its original name and the pipes of its console keep their form.
   psexec:
   - OriginalProgram: psexesvc
@@ -208,6 +209,8 @@ detection:
   command:
   - {Command|re: '\bnet1? share \S+=c:(\\(windows)?)?( |$)'}
   - {Tool: new-smbshare, Arguments: ['-path=c:', '-path=c:\', '-path=c:\windows']}
+  - {Key|contains: \lanmanserver\shares\, Value|re: 'path=c:\\(windows)?(\s|\\0|$)'}
+  - {EventID: [5142, 5143], ShareName|endswith: \print$, ShareLocalPath|contains: [\Users\, \Temp]}
   condition: (added and not built_in) or command
 ---
 name: windows-remote-startup-file
@@ -246,9 +249,12 @@ detection:
   - {Tool: schtasks, Arguments|all: ['-s=?*', -tr]}
   - Command|re: '^at \\\\\S+ \d+:\d+ '
   - {Tool: register-scheduledtask, Arguments: -cimsession}
+  - {Tool: schtasks, Arguments|all: ['-s=?*', -create, -xml]}
   wmi:
   - {Tool: wmic, Arguments|all: [-node, call], Arguments: [create, install]}
   - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [-computername, win32_process]}
+  - {Command|re: '\[wmiclass\] ?\\\\[\w.-]{2,}\\root\\cimv2:win32_process'}
+  - {Tool: invoke-cimmethod, Arguments|all: [-cimsession, win32_process, create]}
   winrm:
   - {Tool: winrs, Arguments: [-r, -remote]}
   - Command|re: 'winrm\S* i(nvoke)? create wmicimv2'
@@ -280,6 +286,7 @@ detection:
   - Command|contains: [.executeshellcommand(, 'gettypefromprogid(mmc20.application']
   # These are the classes ShellWindows and ShellBrowserWindow, with the name of a machine.
   - Command|re: 'gettypefromclsid\((9ba05972-f6a8-11cf-a442-00a0c90a8f39|c08afd90-f2a1-11d1-8455-00a0c91f3880) ?,'
+  - {Command|re: 'gettypefromprogid\((excel|outlook|word|visio)\.(application|invisibleapp) ?, ?[\w.-]+\)'}
   condition: tool or dcom
 ---
 name: windows-wmi-started-shell
@@ -443,6 +450,7 @@ detection:
   - Command|re: 'tscon \d+ /dest:rdp-tcp'
   - {Command|contains: 'tscon ', CommandSource: [service, task]}
   - Command|contains|all: ['/shadow:', /noconsentprompt]
+  - {Tool: tscon, Arguments|startswith: -dest=rdp}
   setting: {Key|endswith: \terminal services\shadow, Value: ['2', '4']}
   policy: {Program: svchost, ProgramFolder: protected}
   condition: as_system or command or (setting and not policy)
@@ -470,6 +478,8 @@ detection:
   - Command|re: 'setallowtsconnections[ (]1'
   - Command|re: '\b(takeown|icacls|copy|move|ren) .{0,120}termsrv\.dll'
   - Command|contains: [rdpwinst -i]
+  - {Tool: [invoke-cimmethod, invoke-wmimethod], Arguments: setallowtsconnections}
+  - {Activity: file_write, Path|endswith: [\rdpwrap.dll, \rdpwrap.ini]}
   # Scripts that set up a PC run as SYSTEM. The rule windows-rdp-enabled reports them.
   deployment: {Key|endswith: \fdenytsconnections, User|endswith: \SYSTEM}
   shipped: {fengsui.inventory.kind: autorun, Value: '%systemroot%\system32\termsrv.dll'}
@@ -512,6 +522,10 @@ detection:
   - Command|re: 'wsman:\\localhost\\service\\(allowunencrypted|auth\\basic) (-value )?(\$?true|1)'
   - {Service: sshd, EventID: [7045, 4697]}
   - {Key|endswith: \openssh\defaultshell, Value|contains: [\users\, \programdata\, \temp\]}
+  - {Tool: [install-pswawebapplication, add-pswaauthorizationrule]}
+  - {Tool: [dism, enable-windowsoptionalfeature, install-windowsfeature], Arguments: [windowspowershellwebaccess, telnetserver],
+      Command|contains: [enable-, install-]}
+  - {Key|endswith: [\wsman\service\allow_unencrypted, \winrm\service\allowunencryptedtraffic], Value: '1', Program: [reg, powershell, pwsh]}
   condition: enabled
 ---
 name: windows-rdp-drive-program
@@ -719,7 +733,7 @@ detection:
       \httpd.exe, \sqlservr.exe]
   # Exchange's own web applications use remote PowerShell.
   exchange: {Image|endswith: \w3wp.exe, DestinationPort: [5985, 5986]}
-  defender: {Image|contains: \Windows Defender}
+  defender: {Image|contains: ':\ProgramData\Microsoft\Windows Defender'}
   condition: outgoing and (smb or (management and stray)) and not exchange and not defender
 ---
 name: windows-remote-session-with-password

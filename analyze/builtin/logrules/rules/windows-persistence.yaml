@@ -132,6 +132,8 @@ detection:
   - Key|endswith: [\installed components\\*\stubpath, \desktop\scrnsave.exe, \desktop\scrnsave, \scripts\logon\\*\script, \scripts\startup\\*\script]
     Value|contains: [\users\, \programdata\, \temp\, cmd.exe, 'cmd /', powershell, wscript, mshta]
   - {Key|endswith: [\installed components\\*\stubpath, \desktop\scrnsave.exe], Value|contains: \, Execution: started}
+  - {Key|endswith: ['\scripts\logoff\\*\script', '\scripts\shutdown\\*\script', \terminal services\initialprogram, \environment\comspec],
+      Value|contains: [\users\, \temp\, powershell, mshta]}
   false_screensaver: {Key|contains: \desktop\scrnsave, Value|endswith: [.exe, .bat, .cmd]}
   standard: [{Value|re: '^(rdpclip|chcp \d+( ?> ?nul)?|[^&|]*\\conda_hook\.bat"?)$'}, {Program: [svchost, tiworker], ProgramFolder: protected},
       {Value|contains: \kingsoft\}]
@@ -307,6 +309,10 @@ detection:
     Value|re: '[a-z]'
   - {Key|contains: [\control panel\cpls\, \shellserviceobjectdelayload\, \explorer\sharedtaskscheduler\, \packagedappxdebug\], Value|exists: true,
       Program: [reg, powershell, pwsh, wscript, cscript]}
+  - {Key|endswith: [\aedebug\debugger, \dbgmanageddebugger, \system\setup\cmdline, \msdtc\mtxoci\oracleocilib, '\odbcinst.ini\\*\driver',
+      '\odbcinst.ini\\*\setup', '\protocols\filter\\*', '\volumecaches\\*\cleanupstring', '\appkey\\*\shellexecute',
+      '\winsock2\parameters\\*\librarypath', '\currentversion\drivers32\\*', '\session manager\knowndlls\\*'], Value|contains: [\users\, \temp\,
+      \perflogs\, \windows\tasks\, cmd.exe, powershell]}
   standard: {Value|endswith: [\w32time.dll, \vmictimeprovider.dll, \vmwtimeprovider.dll, \rasadhlp.dll, 'autochk \*', binary data]}
   installer: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec, drvinst, compattelrunner], ProgramFolder: protected}
   # The spooler registers the monitors of printer drivers, which lie in System32 and so have no path.
@@ -340,7 +346,8 @@ detection:
     Program: [powershell, pwsh, wscript, cscript, mshta]
     Value: ['3', '*:*']
   - Command|contains: .registerxll(
-  condition: (add_in and not usual_writer) or setting
+  dropped: {ProgramFolder: [shared, windows_temp, downloads, received]}
+  condition: (add_in and (dropped or not usual_writer)) or setting
 ---
 name: windows-powershell-profile
 title: A PowerShell profile was written
@@ -356,7 +363,8 @@ detection:
   file: {Activity: file_write, Path|contains: powershell\, Path|endswith: [\profile.ps1, _profile.ps1]}
   editor: {Program: [notepad, notepad++, code, powershell_ise, onedrive, svchost, tiworker, system, share]}
   command: {Command|contains: $profile, Command|re: '(add-content|set-content|out-file|>>) ?(-(file)?path )?\$profile\b'}
-  condition: (file and not editor) or command
+  dropped: {ProgramFolder: [shared, user_temp, windows_temp, downloads, received]}
+  condition: (file and (dropped or not editor)) or command
 ---
 name: windows-file-association
 title: Opening a common type of file now runs another command
@@ -396,6 +404,9 @@ detection:
   - CommandSource: wmi
   - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 21, Operation: Created, Consumer|contains: [CommandLineEventConsumer, ActiveScriptEventConsumer]}
   - {Activity: process_creation, ParentProgram: scrcons, Program: [cmd, powershell, pwsh, mshta, rundll32, regsvr32, wscript, cscript]}
+  - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 20, Operation: Created, Type: Script}
+  - {EventID: 4662, ObjectServer: WMI, AdditionalInfo|contains: PutInstance, AdditionalInfo2|contains: [CommandLineEventConsumer,
+      ActiveScriptEventConsumer]}
   command:
     Command|contains: [commandlineeventconsumer, activescripteventconsumer, __filtertoconsumerbinding]
     Command|re: '(set-wmiinstance|new-ciminstance|\[wmiclass\]).{0,120}(eventconsumer|consumerbinding)|\bwmic .{0,120}(eventconsumer|consumerbinding) create'
@@ -440,6 +451,9 @@ detection:
   - {Path|contains: \system32\grouppolicy\, Path|endswith: [scripts.ini, .bat, .cmd, .ps1, .vbs, .exe]}
   - Path|endswith: [':\windows\setup\scripts\errorhandler.cmd', ':\windows\setup\scripts\setupcomplete.cmd']
   - Path|endswith: ':\windows\system32\wpbbin.exe'
+  - {Path|endswith: [\site-packages\sitecustomize.py, \site-packages\usercustomize.py, '\site-packages\\*.pth'], Program: [cmd, powershell, pwsh,
+      wscript, cscript, mshta]}
+  - {Path|contains: ':\windows\system32\tasks\'}
   writer: [{Program: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, share, w3wp, sqlservr]}, {ProgramPath|contains: [\users\, \windows\temp\]}]
   condition: script and writer
 ---

@@ -95,7 +95,10 @@ detection:
     Command|contains: ['&(iex)', '& (iex)', '.(iex)', '. (iex)', '(invoke-expression)', '$shellid[1]', '$pshome[', '$env:comspec[', '$env:public[',
       'mdr\*).name[', '$verbosepreference.tostring()[']
   # These are DownloadString and New-Object written backwards, and variables that are named by punctuation.
-  unreadable: {Command|contains: [gnirtsdaolnwod, tcejbo-wen, '=+$();', '= +$()', '}=++${', '} = ++ ${']}
+  unreadable:
+  - {Command|contains: [gnirtsdaolnwod, tcejbo-wen, '=+$();', '= +$()', '}=++${', '} = ++ ${']}
+  - {Tool: get-clipboard, PipedTo: invoke-expression}
+  - {Command|contains: [noisserpxe-ekovni, tneilcbew.ten, gnirts46esabmorf, llehsrewop]}
   # Ordinary scripts also format texts and name characters, so one such disguise counts only where the result is run.
   mixed:
   - Disguises|all: [backtick, format]

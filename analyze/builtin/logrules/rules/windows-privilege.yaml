@@ -241,7 +241,7 @@ advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销
 level: medium
 proves: none
 tags: [attack.t1134, attack.t1098]
-logsource: {product: windows, service: security}
+logsource: {product: windows, category: activity}
 detection:
   granted:
     EventID: 4704
@@ -250,7 +250,8 @@ detection:
   usual: {TargetSid|startswith: [S-1-5-32-544, S-1-5-32-551, S-1-5-32-568, S-1-5-80-, S-1-5-82-, S-1-5-83-, S-1-5-19, S-1-5-20, S-1-5-6]}
   # A service account gets back the privileges that its service has dropped by running a task.
   regained: {EventID: 4698, SubjectUserSid: [S-1-5-19, S-1-5-20], TaskContent|contains: [SeImpersonatePrivilege, SeAssignPrimaryTokenPrivilege]}
-  condition: (granted and not usual) or regained
+  command: {Tool: ntrights, Arguments|all: [+r], Arguments: [sedebugprivilege, setcbprivilege, seimpersonateprivilege, seloaddriverprivilege]}
+  condition: (granted and not usual) or regained or command
 ---
 name: windows-backup-privilege-granted
 title: An account was given the right to back up files or to manage the Security log
@@ -276,9 +277,12 @@ advice_zh: 隔离主机，保留该文件并查明写入者，为服务路径加
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1574.009]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
-  hijacked: {Image|endswith: [':\Program.exe', ':\Program Files\Common.exe', ':\Program Files (x86)\Common.exe', ':\Documents.exe']}
+  hijacked:
+  - {Activity: process_creation, Image|endswith: [':\Program.exe', ':\Program Files\Common.exe', ':\Program Files (x86)\Common.exe',
+        ':\Documents.exe']}
+  - {Activity: file_write, Path|endswith: [':\program.exe', ':\program files\common.exe', ':\program files (x86)\common.exe']}
   condition: hijacked
 ---
 name: windows-vulnerable-driver
@@ -297,12 +301,13 @@ detection:
   - EventID: 6
     ImageLoaded|endswith: &drivers [\rtcore64.sys, \gdrv.sys, \dbutil_2_3.sys, \capcom.sys, \iqvw64e.sys, \mhyprot2.sys, \kprocesshacker.sys, \truesight.sys,
       \zam64.sys, \zamguard64.sys, \amsdk.sys, \viragt64.sys, \rentdrv2.sys, \echo_driver.sys, \procexp.sys, \winio64.sys, \physmem.sys, \pchunter*.sys,
-      \rwdrv.sys]
+      \rwdrv.sys, \dbutildrv2.sys, \mhyprot3.sys, \gmer64.sys, \kevp64.sys, \nseckrnl.sys, \tfsysmon.sys, \wamsdk.sys, \mimidrv.sys, \asrdrv10.sys]
   - {EventID: 7045, ImagePath|endswith: *drivers}
   - {EventID: 4697, ServiceFileName|endswith: *drivers}
   stray:
   - {EventID: 6, ImageLoaded|contains: &folders [\Users\Public\, \Desktop\, \Downloads\, \Windows\Tasks\, \PerfLogs\]}
   - {EventID: 7045, ImagePath|contains: *folders, ImagePath|endswith: .sys}
+  - {EventID: 4697, ServiceFileName|contains: *folders, ServiceFileName|endswith: .sys}
   condition: driver or stray
 ---
 name: windows-script-logs-on

@@ -135,6 +135,7 @@ detection:
   statement:
   - Command|contains: [xp_cmdshell, sp_oacreate, sp_addextendedproc, sp_add_trusted_assembly, xp_regwrite, 'sp_procoption ']
   - Command|re: ['sp_configure n?(ole automation|clr enabled|external scripts)[a-z ]*, ?1', 'create assembly .*permission_set ?= ?unsafe']
+  - {Command|contains: sp_execute_external_script, Command|re: 'os\.system|subprocess|\b(shell|system)\('}
   # SQL Server notes the first use of an extended procedure after each start.
   used: {Channel: Application, EventID: 8128, Data|contains: [xp_cmdshell, sp_OACreate]}
   changed: {Channel: Application, EventID: 15457}

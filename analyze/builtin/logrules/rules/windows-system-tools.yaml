@@ -20,7 +20,7 @@ detection:
   - {Tool: certreq, Arguments: -post}
   - {Tool: certoc, Arguments: -getcacaps}
   - Tool: [mshta, hh, installutil, ieexec, presentationhost, imewdbld, configsecuritypolicy, msxsl, cmstp, xwizard, mspub, msohtmed, protocolhandler,
-      gfxdownloadwrapper, ldifde, ngen]
+      gfxdownloadwrapper, ldifde, ngen, pcwrun, odbcconf]
   fetched:
   - {Tool: mshta, Command|re: ' (javascript:|vbscript:.{0,200}\b(execute|getobject))'}
   - {Tool: rundll32, Command|re: '^\S+ .{0,10}(javascript|vbscript):'}
@@ -32,6 +32,7 @@ detection:
   - {Tool: finger, Arguments|contains: '@', Output|exists: true}
   - {Tool: cmdl32, Arguments|all: [-vpn, -lan]}
   - {Tool: rundll32, Command|re: '(imageview_fullscreen|generatetypelib) https?:'}
+  - {Tool: [winword, excel, powerpnt, msaccess, visio, winproj], Arguments|re: '^https?://\S+\.(exe|dll|ps1|hta)$'}
   condition: (fetcher and address) or fetched
 ---
 name: windows-command-downloads-program
@@ -154,6 +155,7 @@ detection:
     - '^rundll32 [^,]*\\(users|programdata|temp)\\[^,]*[, ]+(#\d+|dllregisterserver)'
     - '^rundll32 \\\\+\d+\.\d+\.\d+\.\d+\\'
   - {Command|re: '^rundll32 [^,]+\.dll ?, ?(#\d+|startw)$', ParentKind: [shell, script_host, office]}
+  - {Arguments|re: '(^|,)(dllregisterserver|dllinstall|plugininit)$', ParentKind: [shell, script_host, office], ArgumentFolder: [null, writable]}
   known: [{Command|contains: zzzzinvokemanagedcustomactionoutofproc, ParentProgram: [msiexec, null]},
       {Command|re: '^rundll32 ([a-z]:\\windows\\system32\\)?(shell32|url\.dll|printui)'}]
   named: {Arguments|re: '^[a-z]:\\[^,]+\.\w+,'}
@@ -177,6 +179,7 @@ detection:
   - ArgumentFolder: shared
   - Arguments|re: '(\\programdata|\\appdata\\(roaming|local(\\temp)?))\\[^\\]+$'
   - {Arguments|re: '^[a-z]:\\\S+\.(db|ini|html?|xml|mp3|csv|docx?|xlsx?|temp)$'}
+  - {Arguments|re: '^\\\\\d+\.\d+\.\d+\.\d+(@\d+|\\(c|admin)\$)\\'}
   regsvr32: {Tool: regsvr32}
   condition: regsvr32 and file
 ---
@@ -240,6 +243,8 @@ detection:
       \microsoft.workflow.compiler.exe, \addinprocess32.exe, \aspnet_compiler.exe, \ieexec.exe, \finger.exe, \xwizard.exe, \addinutil.exe,
       \scrcons.exe, \infdefaultinstall.exe, \imewdbld.exe, \dialer.exe, \wab.exe, \certoc.exe, \presentationhost.exe]
   - {EventID: 5156, Application|endswith: *tools, DestPort: [80, 443, 8000, 8080, 8443]}
+  - {EventID: 22, Image|endswith: [\regsvr32.exe, \cmstp.exe, \msxsl.exe, \eqnedt32.exe, \finger.exe, \regasm.exe, \regsvcs.exe],
+      QueryName|re: '\.(com|net|org|top|xyz|io|ru|cc)$'}
   directory: {DestinationPort: [53, 88, 135, 389]}
   condition: connected and not directory
 ---
@@ -415,6 +420,12 @@ detection:
       script_host]}
   - {Tool: [sftp, scp, ssh], Command|re: 'proxycommand=(cmd|mshta|msiexec|rundll32|[a-z]:\\users)'}
   - Arguments: [--gpu-launcher, --utility-cmd-prefix, --renderer-cmd-prefix]
+  - {Tool: [appvlp, vsjitdebugger, openwith, pnputil, launch-vsdevshell.ps1, wt, wsl, tttracer, dotnet, agentexecutor, vslsagent, winget],
+      ArgumentFolder: shared, Arguments|re: '\.(exe|dll|inf|ps1|yaml|yml)$'}
+  - {Tool: dctask64, Arguments: [injectdll, invokeexe, executecmd64]}
+  - {Tool: xwizard, Arguments: runwizard, ParentKind: [shell, script_host, office]}
+  - {Tool: verclsid, Arguments: -c, ParentKind: [shell, script_host]}
+  - {Tool: msiexec, Arguments|startswith: 'transforms=http'}
   shadow: {Command|startswith: 'vshadow ', Command|contains: ' -exec='}
   assistant: {Command|startswith: 'pcalua *-a '}
   from_desktop: {ParentProgram: [explorer, svchost]}
