@@ -19,6 +19,8 @@ detection:
       '*.zsh_history']
   - {Tool: rm, Arguments|re: '^/var/log(/audit|/journal)?/?\*?$'}
   - {Tool: find, Arguments: [/var/log, /var/log/], Tools: shred}
+  - {Tool: [rm, shred, unlink], Arguments: [/var/log/syslog, /var/log/messages]}
+  - {Tool: shred, Arguments|startswith: /var/log/}
   overwritten: {Output: *logs}
   # The rule linux-traces-forged reports the last four programs.
   kept: [{Tool: [touch, sed, ln, dd, utmpdump]}, {OutputMode: append}]
@@ -103,6 +105,8 @@ detection:
   - {Tool: [rm, mv], Arguments: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/audit/rules.d, /etc/rsyslog.conf]}
   - {Output: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/rsyslog.conf], Tool: [':', echo, truncate], OutputMode: replace}
   - Command|re: '(sysctl .*kernel\.(randomize_va_space|yama\.ptrace_scope) ?= ?0|echo 0 > ?/proc/sys/kernel/randomize_va_space)'
+  - {Tool: [apt, apt-get, yum, dnf], Arguments: [remove, purge, erase], Arguments|re: '^auditd?$'}
+  - {Tool: auditctl, Command|re: ' (never,exit|exit,never) -S all$'}
   audited: ['op=set audit_enabled=0 old=1']
   package: [{Origin: installer}, {ParentProgram: [augenrules, logrotate], ParentFolder: protected}]
   condition: ((service and stopped and not reload) or setting or audited) and not package
@@ -120,7 +124,7 @@ logsource: {product: linux, category: command}
 detection:
   agent:
     Arguments|contains: [fengsui-agent, aegis, aliyun, YDService, YDLive, hostguard, bcm-agent, titanagent, safedog, yunsuo, edr_agent,
-      wazuh-agent, ossec, osqueryd, falco, sysmon, cbdaemon, cbagentd, auditbeat, mdatp, elastic-endpoint]
+      wazuh-agent, ossec, osqueryd, falco, sysmon, cbdaemon, cbagentd, auditbeat, mdatp, elastic-endpoint, kesl, sentinelone, ds_agent, sophos]
   stopped:
   - {Tool: [systemctl, service], Arguments: [stop, disable, mask, kill]}
   - Tool: [pkill, killall]
@@ -164,7 +168,7 @@ advice: >-
 advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1222.002]
 logsource: {product: linux, category: command}
 detection:
@@ -184,5 +188,7 @@ tags: [attack.t1070.006]
 logsource: {product: linux, category: command}
 detection:
   forged: {Tool: touch, Arguments: [-r, -t, -d]}
-  file: {Command|re: ' ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*|\S*(\.php|\.jspx?|authorized_keys|\.service|\.ko))( -.*)?$'}
+  file:
+  - {Command|re: ' ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*|\S*(\.php|\.jspx?|authorized_keys|\.service|\.ko))( -.*)?$'}
+  - {Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/', Command|re: ' (/usr)?/s?bin/'}
   condition: forged and file

@@ -101,13 +101,14 @@ description_zh: 该程序在磁盘上没有文件，杀毒软件无法查到，�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1620]
-logsource: {product: linux, category: command}
+logsource: {product: linux, category: activity}
 detection:
   memory:
-  - ProgramPath|startswith: ['/memfd:', 'memfd:', /dev/shm/, /run/shm/]
+  - {Activity: command, ProgramPath|startswith: ['/memfd:', 'memfd:', /dev/shm/, /run/shm/]}
   - {Tool|exists: true, Command|startswith: [/dev/shm/, /run/shm/]}
   - {ToolKind: interpreter, Command|re: 'memfd_create|syscall\((319|279)\b'}
   - {Tool: dd, Output: '/proc/*/mem'}
+  - {event.code: SYSCALL, auditd.data.syscall: execve, process.executable|startswith: /dev/shm/}
   runtime: {ProgramPath|startswith: ['/memfd:runc', '/memfd:crun', '/memfd:lxc']}
   # Any program can choose those names, but a container's runtime is started by its own kind.
   imitated: [{Origin: [web_server, database, application, service]}, {ParentKind: [shell, interpreter]}, {ParentFolder: writable}]
@@ -131,6 +132,7 @@ detection:
   - ProgramPath|re: '^(/usr)?/(s?bin|lib(64)?|etc)/\.[^/]+$'
   - {Tool: [cp, ln], Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', OutputFolder: shared}
   - {Tool: cp, Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', Output|re: '/(\.[^/.]+|crond?|sshd|kworker[^/]*|systemd[^/]*)$'}
+  - {ToolKind: [shell, interpreter], Command|re: '^\S+ (/var)?/tmp/\.(\w{1,2}|\.+|\w+-unix)/'}
   hidden: {ProgramFolder: shared, ProgramPath|contains: /.}
   app_image: {ProgramPath|startswith: /tmp/.mount_}
   unattended: [{Origin: [web_server, database, application, service, scheduler]}, {fengsui.session.kind: ssh}, {Writer|exists: true}]
@@ -232,6 +234,8 @@ detection:
   forward:
   - {Tool: ssh, Arguments|re: '^-[RD]=(\S+:)?\d+(:\S+:\d+)?$'}
   - {Tool: socat, Arguments|startswith|all: ['tcp*-l', 'tcp*:'], Arguments|re|i: '^tcp[46]?:'}
+  - {Tools: [proxychains, proxychains4], Tool: [nmap, smbclient, xfreerdp]}
+  - {Tool: iptables, Arguments|all: [PREROUTING, REDIRECT, -s], Command|re: '--dport (80|443|8080) .*--to-ports? 22\b'}
   local: {Tool: socat, Arguments|re|i: '^tcp[46]?:(localhost|127\.)'}
   condition: forward and not local
 ---
@@ -266,7 +270,8 @@ detection:
   - {Tool: [masscan, zmap], Arguments: [-p, --ports]}
   - {Tool: [hydra, medusa, ncrack], Arguments: [-l, -p, -u]}
   - Tool|startswith: [pnscan, linpeas, linenum, linux-exploit-suggester, pspy, linuxprivchecker, unix-privesc-check, autosuid, deepce, impacket-]
-  - Tool: [sqlmap, sqlmap.py, msfvenom, crackmapexec, netexec, kerbrute, responder.py, secretsdump.py]
+  - Tool: [msfconsole, gobuster, ffuf, feroxbuster, dirb, nikto, wpscan, enum4linux, smbmap, evil-winrm, nxc, certipy, bloodhound-python, traitor,
+      sqlmap, sqlmap.py, msfvenom, crackmapexec, netexec, kerbrute, responder.py, secretsdump.py]
   - {Tool: [john, hashcat], Arguments: [--wordlist, --format, -m, '*shadow*']}
   - {Tool: [curl, wget], Arguments|re|i: '^https?://.*/(linpeas|linenum|linux-exploit-suggester|pspy|fscan|mimipenguin)[^/]*$'}
   # Scanners are renamed, but their options stay.
@@ -468,6 +473,7 @@ detection:
   # A wiper deletes the files itself.
   - {EventID: [23, 26], TargetFilename|re: *system, Image|startswith: &stray [/tmp/, /var/tmp/, /dev/shm/, /home/]}
   - {event.action: file-deleted, file.path|re: *system, process.executable|startswith: *stray}
+  - {Tool: [rm, shred], Arguments|re: '^/(etc/(systemd/system|ssl/certs|cron\.d)|(usr/)?lib/systemd(/system)?|var/spool/cron)/?$'}
   condition: destroyed
 ---
 name: linux-base-extension-added

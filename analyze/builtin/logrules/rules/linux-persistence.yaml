@@ -209,6 +209,7 @@ detection:
   - Command|re: 'LD_PRELOAD=.*(>>|tee -a) ?\S*(/etc/(profile|environment)|bashrc|_profile)'
   - Command|re: '(^|env |export |sudo )LD_(PRELOAD|AUDIT)=((/var)?/tmp|/dev/shm|\.)/'
   - {Path|startswith: /etc/ld.so.conf, Command|re: '^(echo|printf) ((/var)?/tmp|/dev/shm)\b'}
+  - {event.code: PATH, auditd.data.nametype: CREATE, file.path: /etc/ld.so.preload}
   # Monitoring agents stay there for as long as they are installed.
   agent: {fengsui.inventory.text|re: '^/(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so$'}
   condition: written and not agent
@@ -297,6 +298,8 @@ detection:
   - {Activity: file_write, Path|startswith: *tables, ProgramFolder: writable}
   - {Activity: file_write, Path|startswith: *tables, Program: [redis-server, mysqld, postgres, httpd, apache2, nginx, 'php-fpm*']}
   - Command|contains: config set dir /var/spool/cron
+  - {Tool: crontab, Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/'}
+  - {Tool: [cp, mv, install], Path|startswith: *tables, Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/'}
   condition: payload or job or copied
 ---
 name: linux-startup-planted
@@ -325,6 +328,7 @@ detection:
   - {Path|re: &personal '/\.(bashrc|bash_profile|profile|zshrc|ssh/rc)$|/\.config/(autostart|systemd)/', Origin: [web_server, database]}
   - {Activity: file_write, Path|re: *personal, ProgramPath|re: '^/dev/shm/|^(/var)?/tmp/(.*/)?\.'}
   - {Tool: at, ArgumentFolder: shared}
+  - {Tool: [cp, mv, install], Path|startswith: *places, Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/'}
   condition: (written and payload) or unit
 ---
 name: linux-startup-changed
@@ -387,7 +391,9 @@ detection:
   - Program: &writers [cp, mv, tee, curl, wget, dd, echo, printf, cat, touch, vi, vim, 'vim.*', nano]
   - Tool: *writers
   managed: {Origin: [installer, management]}
-  condition: file and by_hand and not managed
+  # An export may hold only the PATH records, which name no program. No package creates this file.
+  audited: {event.code: PATH, auditd.data.nametype: CREATE, file.path: /etc/doas.conf}
+  condition: (file and by_hand and not managed) or audited
 ---
 name: linux-server-wrote-page
 title: A web server wrote a script among its pages
@@ -419,3 +425,18 @@ detection:
   opened: {Output|startswith: /etc/ssh/sshd_config, Command|re: '(PermitRootLogin|PermitEmptyPasswords) yes(/g?)?( /etc/\S+)?$'}
   managed: {Origin: [installer, management]}
   condition: opened and not managed
+---
+name: linux-kernel-module-by-hand
+title: A kernel module was loaded from a file by hand
+title_zh: 内核模块被手工从文件加载
+description: Installed drivers are loaded with modprobe. Rootkits are loaded with insmod, and the log does not show where this file came from.
+description_zh: 已安装的驱动通常由 modprobe 加载，rootkit 则常用 insmod 加载，而日志未能显示该文件的来源。
+level: medium
+proves: none
+routine: setting
+tags: [attack.t1547.006]
+logsource: {product: linux, category: activity}
+detection:
+  command: {Tool: insmod, Arguments|re: '^[^/$].*\.ko$', process.working_directory: null}
+  call: {event.code: SYSCALL, auditd.data.syscall: [init_module, finit_module], process.name: insmod, fengsui.process.origin: person}
+  condition: command or call

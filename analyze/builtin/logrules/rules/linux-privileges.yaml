@@ -53,6 +53,8 @@ detection:
   - {Tool: zip, Arguments|startswith: --unzip-command=sh}
   - {Tool: [ssh, scp], Command|re: 'ProxyCommand=; ?(ba)?sh '}
   - {ToolKind: interpreter, Command|re: 'setuid\(0\).*(system|exec|spawn)'}
+  - {Tool: capsh, Arguments|all: [--uid=0, --gid=0]}
+  - {Tools: [env, nice, flock, timeout, stdbuf, taskset, ionice], ToolKind: shell, Command|re: '^\S+ -p$'}
   # Any program that can run code gives a shell in this way.
   spawns: {Tool|exists: true, Command|re: '\b(system|exec\w*|spawn\w*|popen|execute|passthru|shell_exec|term)[ (\[]+(/usr)?(/bin/)?(ba|da|z)?sh( -[ip])?(\]?\)|, ?(\{|(ba)?sh\b)|;?$)'}
   awk: {Tool: awk}
@@ -70,6 +72,7 @@ detection:
   - {Tool: puppet, Command|re: 'exec ?\{ ?(/usr)?/bin/(ba|da)?sh\b'}
   - {Tool: make, Arguments: --eval, Command|re: '/bin/(ba|da)?sh\b'}
   - {Tool: cpulimit, Command|re: ' (\S*/)?(ba|da)?sh( -p)?$'}
+  - {Tool: composer, Arguments: run-script, Arguments|startswith: --working-dir=/tmp/}
   # These are meant to start a shell.
   launcher: [{ToolKind: shell}, {Tool: [sudo, su, exec, env, docker, podman, kubectl, lxc, ssh, find]}]
   condition: escape or (spawns and not launcher and (awk or under_sudo)) or ((helper or builtin) and under_sudo) or (bare_shell and viewer)
@@ -216,16 +219,18 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1003.008]
 logsource: {product: linux, category: command}
 detection:
-  file: [{Arguments: &shadow [/etc/shadow, /etc/shadow-, '*@/etc/shadow', if=/etc/shadow, 'file:///etc/shadow',
+  file: [{Arguments: &shadow [/etc/shadow, /etc/security/opasswd, /etc/shadow-, '*@/etc/shadow', if=/etc/shadow, 'file:///etc/shadow',
     /var/backups/shadow.bak]}, {Input: *shadow}]
   reader:
   - Tool: [cat, tac, head, tail, more, less, strings, base64, xxd, od, scp, unshadow, curl, nc, dd, nl, sort, cut, base32, hexdump, rev,
       paste, uniq, wget, john]
-  - {Tool: [cp, tar, zip, 7z, rsync, install], ArgumentFolder: [shared, web_root]}
+  - {Tool: [cp, ln, tar, zip, 7z, rsync, install], ArgumentFolder: [shared, web_root]}
   # A check for empty or locked passwords shows no hash.
   - {Tool: grep, SearchPattern|re: '^\^?[\w.]*:?$|\$[0-9y]'}
   counted: {Tool: grep, Arguments: [-c, -q]}
-  inline: {ToolKind: interpreter, Command|re: '\b(open|read\w*|file_get_contents)\(/etc/shadow\b'}
+  inline:
+  - {ToolKind: interpreter, Command|re: '\b(open|read\w*|file_get_contents)\(/etc/shadow\b'}
+  - {Tool: debugfs, Command|contains: /etc/shadow}
   condition: (file and reader and not counted) or inline
 ---
 name: linux-secrets-searched
@@ -259,6 +264,8 @@ detection:
   - {Tool: [curl, wget], Arguments|re: '/meta-data/[ric]am/security-credentials'}
   - {Tool: [tar, zip, 7z, cp], Arguments|re: '/\.(ssh|gnupg|kube|aws|mozilla)/?$', ArgumentFolder: shared}
   - Command|re: '(env|export) SSH_AUTH_SOCK=/tmp/ssh-\w+/agent\.\d+'
+  - {Tool: cp, Command|re: '(\.ssh/id_(rsa|ecdsa|ed25519)|/krb5\.keytab|\.aws/credentials) ', OutputFolder: shared}
+  - {Tool: grep, Arguments|endswith: _history, SearchPattern|contains: [pass, token, secret]}
   condition: (read and (untrusted or not probe)) or searched or (located and (taken or untrusted or not root))
 ---
 name: linux-secrets-located

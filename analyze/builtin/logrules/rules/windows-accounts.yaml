@@ -11,14 +11,15 @@ routine: script
 tags: [attack.t1098]
 logsource: {product: windows, category: activity}
 detection:
-  joined: {EventID: [4728, 4732, 4756], TargetSid: [S-1-5-32-544, 'S-1-5-21-*-512', 'S-1-5-21-*-518', 'S-1-5-21-*-519']}
-  domain_join: {MemberSid|endswith: '-512'}
+  joined: {EventID: [4728, 4732, 4756], TargetSid: [S-1-5-32-544, 'S-1-5-21-*-512', 'S-1-5-21-*-518', 'S-1-5-21-*-519', BUILTIN\Administrators,
+      '*\Domain Admins', '*\Enterprise Admins', '*\Schema Admins']}
+  domain_join: {MemberSid|endswith: ['-512', \Domain Admins]}
   # Windows setup adds the first accounts while the machine has a generated name and is in no domain.
   setup: {SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null], MemberSid|endswith: ['-1000', '-1001']}
   # Group policy adds groups of the domain as SYSTEM. Their RIDs begin at 1100, above those of a machine's few accounts.
   policy: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, MemberSid|re: '-(1[1-9]\d\d|[2-9]\d{3}|\d{5,})$'}
   command:
-  - {Tool: net, Arguments|all: [localgroup, administrators, '-ad*']}
+  - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: [administrators, administratoren, administrateurs, administradores]}
   - {Tool: add-localgroupmember, Arguments: [administrators, s-1-5-32-544]}
   - Command|re: 'winnt://.{0,60}/administrators,group.{0,80}\.(add\(|invoke\(add)'
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
@@ -267,7 +268,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1484, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:

@@ -24,7 +24,7 @@ proves: none
 tags: [attack.t1558.003]
 logsource: {product: windows, service: security}
 detection:
-  issued: {EventID: 4769, TicketEncryptionType: ['0x17', '0x18', '0x1', '0x3'], TicketOptions: ['0x40810010', '0x40800010']}
+  issued: {EventID: 4769, TicketEncryptionType: ['0x17', '0x18', '0x1', '0x3'], TicketOptions: ['0x40810010', '0x40800010', '0x40800000']}
   strong_password: [{ServiceName|endswith: $}, {ServiceName|startswith: krbtgt}]
   condition: issued and not strong_password
 ---
@@ -378,7 +378,9 @@ detection:
   known_filter: {NotificationPackageName: [scecli, rassfm, kdcsvc, wdigest, fpnwclnt, passfilt, CLUSAUTHMGR, 'AzureADPasswordProtection*', '*\Program Files*']}
   package: {EventID: 4610, AuthenticationPackageName|contains: .dll}
   known_package: {AuthenticationPackageName|contains: [\msv1_0.dll, \sshdpinauthlsa.dll, \wvauth.dll]}
-  provider: {Key|contains: \authentication\credential provider, Program: [reg, powershell, pwsh, wscript, cscript], Key|endswith: \(default)}
+  provider:
+  - {Key|contains: \authentication\credential provider, Program: [reg, powershell, pwsh, wscript, cscript], Key|endswith: \(default)}
+  - {Key|contains: [\authentication\plap providers\, \networkprovider\order\providerorder], Program: [reg, powershell, pwsh, wscript, cscript]}
   condition: (filter and not known_filter) or (package and not known_package) or provider
 ---
 name: windows-network-protection-weakened

@@ -32,8 +32,9 @@ logsource: {product: windows, category: activity}
 detection:
   page: {Activity: file_write, Path|endswith: [.asp, .aspx, .ashx, .asmx, .php, .jsp, .jspx]}
   command_in_site:
-    Program: [cmd, powershell, xcopy, pwsh, certutil, curl, bitsadmin, wscript, cscript]
+  - Program: [cmd, powershell, xcopy, pwsh, certutil, curl, bitsadmin, wscript, cscript]
     Path|contains: [\wwwroot\, \webapps\, \htdocs\, \www\, \httpproxy\, \clientaccess\, \template\layouts\]
+  - {Path|contains: \aspnet_client\}
   java_upload: {Program: [java, javaw, 'tomcat*'], Path|contains: [\upload, \attach, \images\, \static\, \css\, \js\]}
   echoed: {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[ %?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}
   condition: (page and (command_in_site or java_upload)) or echoed
@@ -47,7 +48,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1505.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -68,7 +69,7 @@ description: A transport agent can read and change every mail, and take commands
 description_zh: 传输代理可以读取和修改所有邮件，也可以通过邮件接收指令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1505.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -87,7 +88,7 @@ description: >-
 description_zh: 登录名被加入管理角色、sa 被启用，或服务以单用户模式启动。SQL Server 的系统管理员还能在主机上执行命令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1098]
 logsource: {product: windows, category: activity}
 detection:

@@ -41,6 +41,8 @@ detection:
   - Command|contains: [pywxdump, sharpwxdump]
   - {Tool: [xcopy, robocopy], Arguments: [-s, -e], Arguments|re: '\*\.(docx?|xlsx?|pdf|wps)\*?$', ArgumentFolder: [shared, windows_temp, user_temp]}
   - {Tool: [compress-archive, rar, 7z], Arguments|re: '^(\$env:userprofile|%userprofile%|[a-z]:\\users(\\[^\\]+)?)\\?\*?$'}
+  - {Tool: [7z, rar, compress-archive, tar], Arguments|re: '\\users\\[^\\]+\\(documents|desktop)\\?\*?$', ArgumentFolder: [shared, user_temp,
+      windows_temp]}
   condition: gathered
 ---
 name: windows-mailbox-export
@@ -86,7 +88,7 @@ description: Unlike the forwarding of a mailbox, such a rule does not show in it
 description_zh: 与邮箱转发不同，这类规则不显示在邮箱设置中，入侵者借此持续获取邮件。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1114.003]
 logsource: {product: windows, category: activity}
 detection:

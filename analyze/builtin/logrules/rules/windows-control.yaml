@@ -119,12 +119,14 @@ description_zh: 攻击者让服务器解析这类域名，以确认命令已经�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1071.004, attack.t1048.003]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   callback:
-    CommandSource: [process, sql]
+  - CommandSource: [process, sql]
     Command|contains: [.dnslog., .ceye.io, .oast.pro, .oast.fun, .oast.live, .oast.site, .oast.online, .oast.me, .oastify.com, .burpcollaborator.net,
       .interact.sh, .eyes.sh, .requestrepo.com]
+  - {EventID: 22, QueryName|endswith: [.dnslog.cn, .ceye.io, '.oast.*', .oastify.com, .burpcollaborator.net], Image|endswith: [\java.exe, \w3wp.exe,
+      \php-cgi.exe, \sqlservr.exe, \ping.exe]}
   browser: {Program: [chrome, msedge, firefox, iexplore, 360se, 360chrome]}
   condition: callback and not browser
 ---
@@ -251,7 +253,7 @@ advice: Find out which files went where, and whether that was approved. If not, 
 advice_zh: 查明传输的文件和去向，核实是否经过审批。如没有，封禁目的地址，隔离主机，并按数据泄露事件上报。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1567.002, attack.t1048]
 logsource: {product: windows, category: command}
 detection:
@@ -261,6 +263,7 @@ detection:
     Command|re: ['(ossutil\d*|coscli|obsutil) (cp|sync) .{0,40}[a-z]:\\.{0,120} (oss|cos|obs)://', '\baws s3 (cp|sync) [a-z]:\\', 'azcopy (copy|sync) [a-z]:\\']
   - Command|contains|all: [' --transfers', ' --multi-thread-streams']
   - {Tool: rclone, Arguments: [mega, --no-check-certificate, --auto-confirm]}
+  - {Tool: restic, Arguments: [backup, init], Arguments|re: '^(s3|rest):http://\d+\.\d+\.'}
   scheduled: {Origin: [scheduler, management], Command|contains: [backup, 备份]}
   condition: tool and not scheduled
 ---
@@ -287,6 +290,7 @@ detection:
   - {Tool: datasvcutil, Arguments: -uri}
   - {Tool: [curl, invoke-webrequest, invoke-restmethod], Arguments: [-d, -body], Tools: [whoami, systeminfo, tasklist, netstat, nltest],
       CommandSource: process}
+  - {Tools: [invoke-webrequest, invoke-restmethod], Command|re: ' -body \((get-content|\[\S*file\]::readall)'}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
   in_pings: {Command|contains|all: [networkinformation.ping, get-content, ' -readcount ', .send(]}

@@ -131,6 +131,8 @@ detection:
   - {Tool: [winpmem, 'winpmem_*', dumpit], ArgumentFolder: [shared, windows_temp]}
   - {Arguments|all: [-accepteula, -ma], Arguments|re: '^\d{3,}$'}
   - {Key|endswith: \windows error reporting\localdumps\dumpfolder, Value|contains: [\users\public, \perflogs]}
+  - {EventID: 7, Image|contains: [\Users\Public\, \PerfLogs\, \Windows\Tasks\], ImageLoaded|endswith: \dbgcore.dll}
+  - {EventID: 7, Image|endswith: \rundll32.exe, OriginalFileName: comsvcs.dll, ImageLoaded|re|i: '^[a-z]:\\([^w]|windows\\temp)'}
   condition: dump
 ---
 name: windows-lsa-package
@@ -223,7 +225,7 @@ tags: [attack.t1003.002, attack.t1003.004]
 logsource: {product: windows, category: activity}
 detection:
   command:
-  - {Tool: reg, Arguments: [save, export], Arguments|re: '^(\\\\\S+\\)?(hklm|hkey_local_machine)\\(sam|security)(\\(sam|policy|cache).*|\\)?$'}
+  - {Tool: reg, Arguments: [save, export, copy], Arguments|re: '^(\\\\\S+\\)?(hklm|hkey_local_machine)\\(sam|security)(\\(sam|policy|cache).*|\\)?$'}
   - {Tool: reg, Arguments|all: [save, 'hk*\system'], ArgumentFolder: [shared, windows_temp, user_temp, program_data]}
   - {Tool: regedit, Arguments|re: '^hkey_local_machine\\(sam|security)\b'}
   - {Tool: [copy, xcopy, robocopy, copy-item, esentutl, invoke-ninjacopy, 'rawcopy*', print, extrac32], Arguments|re: '\\config\\(regback\\)?(sam|security)$'}
@@ -359,8 +361,9 @@ detection:
       sharpdump, sharpdpapi, sharpchrome, sharpdecryptpwd, 'hack-browser-data*', webbrowserpassview, mailpv, netpass, wirelesskeyview, internalmonologue]
   - OriginalProgram: *tools
   command:
-    Command|contains: [invoke-mimikatz, invoke-sessiongopher, invoke-mimikittenz, invoke-internalmonologue, invoke-credentialinjection, invoke-dcsync, invoke-safetykatz,
+  - Command|contains: [invoke-mimikatz, invoke-sessiongopher, invoke-mimikittenz, invoke-internalmonologue, invoke-credentialinjection, invoke-dcsync, invoke-safetykatz,
       invoke-wcmdump, invoke-nanodump, ' -just-dc', ' --dump-hash-local', ' --dump-hash-domain']
+  - {Arguments: [-stext, -scomma, -shtml], ArgumentFolder: [user_temp, shared, windows_temp]}
   service: {Service: [mimidrv, mimikatz, wceservice, fgexec, 'pwdump*', gsecdump, cachedump]}
   pipe: {PipeName|contains: [\lsadump, \cachedump, \wceservicepipe, \kekeo_]}
   file: {Path|endswith: [\mimidrv.sys, \mimilib.dll, \wceaux.dll, \lsremora.dll, \lsremora64.dll]}
@@ -569,12 +572,13 @@ detection:
   - Tool: [type, more, findstr, get-content, select-string]
     Arguments|re: '(\\unattend(ed)?\.xml|\\sysprep\.(inf|xml)|consolehost_history\.txt)$'
   - Tool: [get-unattendedinstallfile, get-registryautologon, get-sitelistpassword]
-  - {Tool: [trufflehog, gitleaks], Arguments: [filesystem, dir]}
+  - {Tool: [trufflehog, gitleaks], Arguments: [filesystem, dir, s3, confluence, jira, slack]}
   - {Command|re: '\bdescription -(like|match)', SearchPattern|re: *secret}
   - Command|re: '\bdescription -(like|match) \*?(pass|pwd|密码|口令)'
   - {Tool: [dir, where, get-childitem], Arguments|endswith: '\*.kdbx'}
   - {Tool: [findstr, select-string], SearchPattern|re: *secret, Arguments: [-s, -si, -is, -spin, -sim]}
   - {Tool: [get-content, select-string], Command|contains: historysavepath}
+  - {Tool: get-childitem, Arguments: -recurse, Arguments|re: '^(-\w+=)?\*(passw|密码|口令)', CommandSource: process}
   written: {Tool: reg, Arguments: [add, delete]}
   condition: searched and not written
 ---
@@ -756,7 +760,10 @@ detection:
   - {Arguments: [dump, triage, klist], Arguments|all: [-nowrap]}
   program: {OriginalProgram: [rubeus, kekeo, krbrelay, krbrelayup]}
   ticket_file: {Path|endswith: [.kirbi, .ccache]}
-  logon_process: {EventID: 4611, LogonProcessName: User32LogonProcesss}
+  logon_process:
+  - {EventID: 4611, LogonProcessName: User32LogonProcesss}
+  - {EventID: 4769, TicketOptions: '0x40800018'}
+  - {EventID: 4768, TargetUserName|endswith: $, PreAuthType: 16, TicketOptions: '0x40800010'}
   condition: command or program or ticket_file or logon_process
 ---
 name: windows-pass-the-hash

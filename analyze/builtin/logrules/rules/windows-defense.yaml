@@ -18,6 +18,7 @@ detection:
   - Command|contains: ['call cleareventlog', .cleareventlog(, .clearlog(]
   - {Tool: [del, erase, remove-item], Arguments|contains: \winevt\logs}
   - {Command|contains: ['eventlog]::delete(', '-name cleareventlog', '-methodname cleareventlog']}
+  - {Tool: wmic, Arguments: cleareventlog}
   archive: {Tool: [del, erase, remove-item], Command|re: '^[^\\]*(\\[\w]+)*\\logs\\archive-[^\\]*$'}
   condition: cleared or (command and not archive)
 ---
@@ -84,6 +85,7 @@ detection:
   - {Command|contains: .logpipelineexecutiondetails, Command|re: 'logpipelineexecutiondetails ?= ?\$false'}
   - {Key|endswith: '\winevt\channels\\*\enabled', Value: '0', Program: [powershell, pwsh, wscript, cscript]}
   - {Key|contains: \services\sysmondrv\parameters\, Program: [reg, regedit, powershell, pwsh]}
+  - {Key|endswith: '\services\eventlog\\*\file', Value|contains: [\temp\, \users\]}
   policy:
     EventID: 4719
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
@@ -206,6 +208,8 @@ detection:
   - {Key|contains: \microsoft\amsi\providers\, Program: [reg, regsvr32, powershell, pwsh]}
   - {Key|re: '\\services\\(windefend|wdfilter|wdboot|sense)\\(imagepath|.*\\altitude)$', Program: [reg, regedit, powershell, pwsh]}
   - {Key|endswith: \pendingfilerenameoperations, Value|contains: [msmpeng, mssense, csfalcon, zhudongfangyu], Program: [reg, powershell, pwsh]}
+  - {Key|endswith: [\services\windefend\start, \services\wdfilter\start, \services\wdboot\start], Value: '3', Program: [reg, powershell, pwsh]}
+  - {Key|endswith: \microsoft\amsi\featurebits, Value: '1'}
   managed:
     Program: [msmpeng, svchost, ccmexec, 360tray, 360safe, zhudongfangyu, hipsdaemon, hipsmain, qqpcrtp]
     ProgramPath|contains: [':\program files', ':\programdata\microsoft\windows defender\', ':\windows\system32\', ':\windows\ccm\']
@@ -250,7 +254,8 @@ detection:
     Command|contains: [windefend, msmpeng, wdfilter, wdnissvc, 360tray, 360safe, 360sd, 360rp, 360ent, zhudongfangyu, hipstray, hipsdaemon, hipsmain,
       usysdiag, sysdiag, qqpcrtp, qqpctray, kxetray, kxescore, ravmond, qaxsafe, qaxentclient, edr_agent, edr_monitor, sfavsvc, safedog, yunsuo, aliyundun,
       ekrn, ntrtscan, ccsvchst, sepmasterservice, mcshield, savservice, sophos, csfalcon, kaspersky, mcafee, sentinelagent, cylance, carbonblack,
-      cbdefense, mssense, mbamservice, crowdstrike, cyserver, xagt, tmlisten, avastsvc, bdservicehost, elasticendpoint, symantec endpoint,
+      cbdefense, mssense, mbamservice, crowdstrike, cyserver, endpoint security, endpoint protection, xagt, tmlisten, avastsvc, bdservicehost,
+      elasticendpoint, symantec endpoint,
       windows defender, antivirus]
   stop:
   - Tool: [taskkill, tskill, pskill, pssuspend, ntsd, stop-process, stop-service]
@@ -260,7 +265,7 @@ detection:
   - {Tool: wmic, Arguments: [delete, terminate, uninstall, stopservice, changestartmode]}
   - PipedTo: [stop-process, stop-service]
   - {Tool: [suspend-service, remove-service]}
-  - {Tool: [sc, psservice], Arguments: [pause, stop]}
+  - {Tool: [sc, psservice], Arguments: [pause, stop, start=demand]}
   installer: [{ParentKind: installer}, {ParentFolder: installed, ParentImage|contains: [\360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}]
   condition: product and stop and not installer
 ---
@@ -306,6 +311,7 @@ detection:
       'action=allow*app=c:\users\public\']}
   - {Tool: netsh, Arguments: allowedprogram, ArgumentFolder: [shared, user_temp, windows_temp]}
   - {Tool: [new-netqospolicy, add-dnsclientnrptrule], Arguments|contains: [msmpeng, mssense, endpoint.security.microsoft]}
+  - {Tool: netsh, Command|re: 'add rule name=[^=]*( (dir=in|action=allow|protocol=any|enable=yes|profile=any)){2,}$'}
   setting:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
@@ -373,6 +379,8 @@ detection:
   - {Tool: wmic, Arguments: stdregprov, Arguments|re: '^(set\w+value|createkey|delete(key|value))$'}
   - {Tool: [reg, regedit, regini], Arguments: [import, -s], ArgumentFolder: shared}
   - {Tool: bcdedit, Command|re: ' (nx alwaysoff|disableelamdrivers (yes|on|true))|disable-lsa-iso'}
+  - {Tool: reg, Arguments: import, Arguments|endswith: [.txt, .dat, .jpg, .png, .log]}
+  - {Tool: add-appxpackage, Arguments: -allowunsigned}
   unlocked: {DeletedKey|endswith: \environment\__pslockdownpolicy}
   managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec], ProgramFolder: protected}
   condition: (weakened or command or unlocked) and not managed
@@ -407,7 +415,7 @@ description: The machine will accept unsigned drivers, or start in safe mode, wh
 description_zh: 主机将允许加载未签名的驱动，或以安全软件不运行的安全模式启动。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1553.006, attack.t1562.009]
 logsource: {product: windows, category: activity}
 detection:
@@ -546,7 +554,7 @@ description: A tiny log overwrites itself within minutes, and a locked one canno
 description_zh: 过小的日志几分钟内就会被覆盖，被限制访问的日志无法转发；两者都不会留下清除日志时的事件。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.002, attack.t1070.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -591,7 +599,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -614,7 +622,8 @@ tags: [attack.t1562.001, attack.t1562.004]
 logsource: {product: windows, category: activity}
 detection:
   disabled:
-  - {Provider_Name: Service Control Manager, EventID: 7040, param4: [MpsSvc, BFE, wscsvc, Sense, SecurityHealthService], param3: [disabled, 已禁用, 禁用]}
+  - {Provider_Name: Service Control Manager, EventID: 7040, param4: [WinDefend, MpsSvc, BFE, wscsvc, Sense, SecurityHealthService], param3: [disabled,
+      已禁用, 禁用]}
   - {Key|endswith: [\services\mpssvc\start, \services\bfe\start, \services\wscsvc\start], Value: '4'}
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled], Arguments|re: '^(bfe|wscsvc|sense|securityhealthservice)$'}
   - {Key|endswith: [\services\sysmondrv\imagepath, \services\eventlog\imagepath], Program: [reg, powershell, pwsh]}
@@ -646,7 +655,7 @@ description: Without it, a safeguard, a log or a security service falls back to 
 description_zh: 删除后，相应的防护措施、日志或安全服务将恢复为关闭状态。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: registry_deletion}
 detection:
@@ -686,7 +695,6 @@ detection:
   mitigated: {Provider_Name: Microsoft-Windows-Security-Mitigations, EventID: [14, 16, 18, 20, 22, 24]}
   netlogon:
   - {Provider_Name: NETLOGON, EventID: [5827, 5828]}
-  - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: kali}
   # The signature of a ticket is wrong, or a certificate belongs to another account.
   kerberos: {Provider_Name|endswith: Kerberos-Key-Distribution-Center, EventID: [40, 41, 43]}
   # These are a monitored pattern, a broken RPC message, a valid account that may not use Remote Desktop, and a flood.

@@ -63,7 +63,7 @@ description: Control over an account, a group, a unit or a policy lets its holde
 description_zh: 取得账号、组、组织单位或组策略的控制权后，无需加入管理员组即可随时接管它们。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1098, attack.t1222.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -113,7 +113,7 @@ detection:
   joined: {EventID: [4728, 4732, 4756]}
   group:
   - TargetSid: [S-1-5-32-548, S-1-5-32-549, S-1-5-32-550, S-1-5-32-551, S-1-5-32-557, 'S-1-5-21-*-516', 'S-1-5-21-*-520', 'S-1-5-21-*-526', 'S-1-5-21-*-527']
-  - TargetUserName: [DnsAdmins, Organization Management, Exchange Windows Permissions, Exchange Trusted Subsystem]
+  - TargetUserName: [DnsAdmins, ESX Admins, Organization Management, Exchange Windows Permissions, Exchange Trusted Subsystem]
   - {TargetSid: [S-1-5-32-555, S-1-5-32-562, S-1-5-32-580], MemberSid: [S-1-1-0, S-1-5-7]}
   # A site may audit changes of the directory but not of groups.
   member:
@@ -124,10 +124,12 @@ detection:
   primary_group: {EventID: [4738, 4742], PrimaryGroupId: [512, 518, 519]}
   command:
   - {Tool: net, Arguments|all: [group, '-ad*'], Command|re: '(domain|enterprise|schema) admins'}
-  - {Tool: [add-adgroupmember, add-domaingroupmember], Command|re: '(domain|enterprise|schema) admins|dnsadmins'}
+  - {Tool: [add-adgroupmember, add-domaingroupmember, add-adprincipalgroupmembership], Command|re: '(domain|enterprise|schema) admins|dnsadmins'}
   - {Tool: dsmod, Arguments: -addmbr, Command|re: 'group .{0,10}cn=(domain|enterprise|schema) admins'}
   - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: &operators [backup operators, account operators, server operators, dnsadmins]}
   - {Tool: [add-localgroupmember, add-adgroupmember], Arguments: *operators}
+  - {Tool: add-adgroupmember, Arguments: administrators}
+  - {Tool: [net, new-adgroup, add-adgroupmember], Arguments: esx admins, Command|re: '^(new|add)-| /ad'}
   condition: (joined and group) or member or primary_group or command
 ---
 name: windows-self-added-to-group
@@ -249,6 +251,7 @@ detection:
   - {Tool: net, Arguments|all: [user, -passwordreq=no]}
   - {Tool: [dsmod, dsadd], Arguments: -reversiblepwd=yes}
   - {Tool: [set-aduser, set-adobject], Command|re: '-kerberosencryptiontype (des|rc4)( |$)|useraccountcontrol ?= ?(4194304|4194816|4260352)'}
+  - {Tool: wmic, Arguments|all: [useraccount, set, passwordrequired=false]}
   # Setup lets the accounts that it makes do without a password.
   setup: {SubjectUserSid: S-1-5-18, UserAccountControl|contains: '%%2082'}
   encryption: {UserAccountControl|contains: ['%%2091', '%%2095', '%%2096']}
@@ -261,7 +264,7 @@ description: Any user can now get a ticket encrypted with this account's passwor
 description_zh: 此后任何用户都能取得以该账号口令加密的票据，并离线破解。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1098, attack.t1558.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -399,7 +402,7 @@ advice: Ask the account's owner. If it was not their doing, disable the account 
 advice_zh: 向账号使用人核实。如非本人操作，停用该账号，并轮换相关口令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1555, attack.t1552]
 logsource: {product: windows, category: command}
 detection:
@@ -501,7 +504,7 @@ description: The CA's permissions, auditing or policy flags changed, or another 
 description_zh: 证书颁发机构的权限、审核或策略标志被修改，或新的颁发机构被信任用于登录，入侵者可借此冒充任意用户。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1649, attack.t1556]
 logsource: {product: windows, category: activity}
 detection:
@@ -632,7 +635,7 @@ description: Anyone can now copy the list of all hosts, or replace their address
 description_zh: 任何人都可以复制全部主机的清单，或篡改其地址。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1590.002, attack.t1562.001]
 logsource: {product: windows, category: command}
 detection:

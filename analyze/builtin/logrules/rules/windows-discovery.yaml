@@ -46,6 +46,8 @@ detection:
   - {Arguments|re: '^-sc=(u:|c:|g:|adinfo|dcmodes|domainlist|gpodmp|oudmp|exchaddresses|computers_active)'}
   - {Arguments|all: [-default, -s=base], Arguments|contains: [lockout, pwd]}
   - {Arguments: [--bhdump, --certdump, --zipfilename, --nosavecache]}
+  - {Tool: [get-domainou, get-netgpogroup, get-domainpolicydata, get-domainfileserver, get-domaindfsshare, get-domaingpolocalgroup, get-forestdomain,
+      get-forestglobalcatalog, get-netou, get-netrdpsession, get-netlocalgroupmember, get-netfileserver]}
   program:
   - Program: &tools [sharphound, adfind, sharpview, rusthound, soaphound, snaffler, adrecon]
   - OriginalProgram: *tools
@@ -75,6 +77,7 @@ detection:
   - {Tool: setspn, Arguments: -q, Arguments|contains: '\*'}
   - Command|re: ' -filter .{0,60}\b(serviceprincipalnames? -(ne|like)|(doesnotrequirepreauth|trustedfordelegation|trustedtoauthfordelegation|admincount) -eq)'
   - Command|re: 'useraccountcontrol -band (4194304|524288|16777216)|\$_\.(doesnotrequirepreauth|trustedfordelegation)'
+  - {Tool: get-aduser, Arguments|all: ['-filter=\*', -properties=serviceprincipalname]}
   condition: filter or command
 ---
 name: windows-directory-exported
@@ -355,7 +358,7 @@ detection:
   - {Tool: net, Arguments|startswith: -do, Command|re: '^net1?( /\S+)* (users?|groups?|view)( /\S+)*$'}
   - Command|re: 'dsquery (user|group|computer|server|subnet|ou)( domainroot| forestroot)?( -limit 0| -name \*)*( ?>|$)'
   - Command|re: '\\directory\\ldap .{0,40}\bds_(user|group|computer)\b'
-  - Command|re: 'adsisearcher\] ?\(?object(category|class)=(user|person|group|computer|organizationalunit)\){1,2}\.findall\('
+  - Command|re: 'adsisearcher\] ?[(&]*object(category|class)=(user|person|group|computer|organizationalunit)\){1,3}\.findall\('
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   agent: {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
   condition: listed and not repeated_by_net1 and not agent

@@ -16,9 +16,11 @@ detection:
   shell:
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, regsvr32, whoami, wmic, schtasks, msbuild, installutil, regasm,
       regsvcs, msdt, cmstp, forfiles, scriptrunner, curl, odbcconf, verclsid, bash, svchost, hh, net, nltest, systeminfo, pcalua, mavinject, msxsl, ftp,
-      wsl, calc]
+      wsl, calc, reg, sc, netsh, tasklist, esentutl, extrac32, finger]
   - {Program: rundll32, Command|contains: [\users\, \programdata\, \temp\, 'javascript:']}
   - {Program: msiexec, Command|contains: ['http:', 'https:']}
+  - {Program: rundll32, Command|re: '^rundll32 (\.\.\\|\\\\)|dllregisterserver|,#\d'}
+  - {Program: control, Command|contains: ['../', '..\', .inf]}
   dropped: {ProgramFolder: [user_temp, windows_temp, shared, program_data]}
   equation_editor: {ParentProgram: eqnedt32}
   own:
@@ -41,7 +43,7 @@ tags: [attack.t1204.002]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Program: [winword, excel, powerpnt, msaccess, mspub, eqnedt32, wordpad]
+    Program: [winword, excel, powerpnt, msaccess, mspub, eqnedt32, wordpad, acrord32, onenote, visio]
     Path|endswith: [.exe, .dll, .scr, .com, .cpl, .bat, .cmd, .ps1, .vbs, .vbe, .jse, .wsf, .hta, .sct]
   add_in: {Path|contains: [\assembly\tmp\, \assembly\dl3\, \apps\2.0\, \deployment\]}
   condition: written and not add_in
@@ -71,7 +73,8 @@ logsource: {product: windows, category: process_creation}
 detection:
   mail: {ParentKind: mail}
   other: {ParentKind: [browser, chat]}
-  script: {Program: [powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, hh, msdt, whoami]}
+  script: {Program: [powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, hh, msdt, whoami, msbuild, installutil, cmstp, forfiles,
+      scriptrunner]}
   shell: {Program: cmd}
   internet_explorer: {ParentProgram: iexplore}
   own: {Command|contains: [\program files, get-appxpackage, get-ciminstance, get-wmiobject, ' -skip true -path ']}
@@ -106,15 +109,19 @@ routine: script
 tags: [attack.t1059.005, attack.t1059.007, attack.t1204.002]
 logsource: {product: windows, category: command}
 detection:
-  host: {Tool: [wscript, cscript]}
-  folder: {ArgumentFolder: [downloads, user_temp, shared, received]}
+  host:
+  - {Tool: [wscript, cscript]}
+  - {Tool: [autoit3, 'autohotkey*'], Arguments|endswith: [.a3x, .au3, .ahk]}
+  folder:
+  - {ArgumentFolder: [downloads, user_temp, shared, received]}
+  - {ArgumentFolder: [windows_temp, app_data], Arguments|endswith: [.js, .wsf]}
   loose: {Command|re: '\\(programdata|appdata\\(roaming|local))\\[^\\]+\.(vb[se]|jse?|wsf)\b'}
   disguised:
   - Command|endswith: [.jse, .vbe]
   - Command|contains: ['.jse ', '.vbe ', '@ssl\', \davwwwroot\]
   - Command|re: 'script.*\.(docx?|xlsx?|pdf|jpg|png|txt|rtf) *\.(js|vbs|wsf)\b'
   engine: {Command|contains: ['/e:jscript', '/e:vbs', '/e:{']}
-  script: {Command|contains: [.vbs, .js, .bat, .cmd, \netlogon\, \sysvol\]}
+  script: {Command|re: '\.(vbs|js|bat|cmd)\b|\\(netlogon|sysvol)\\'}
   installer: {ParentKind: installer}
   condition: host and (folder or loose or disguised or (engine and not script)) and not installer
 ---
@@ -136,6 +143,7 @@ detection:
   - Program: [mshta, certutil, bitsadmin, msbuild, installutil]
   - Image|contains: [\AppData\Local\Temp\, \Users\Public\]
   - {ParentProgram: mshta, ProgramFolder: system, ParentCommandLine|contains: ['javascript:', 'vbscript:execute']}
+  - {Tools: [whoami, nltest, schtasks, curl, taskkill], ParentCommandLine|contains: [\Downloads\, \AppData\, \Users\Public\, \Desktop\]}
   condition: host and payload
 ---
 name: windows-program-in-odd-folder
@@ -153,6 +161,9 @@ detection:
   - Image|contains: [\System Volume Information\, \Windows\Fonts\, \Windows\Help\, \Windows\Addins\, \Windows\Cursors\, \Windows\Media\,
       \HarddiskVolumeShadowCopy]
   - ProgramPath|re: ':\\programdata\\[^\\]+$'
+  - {ProgramPath|re: '\\appdata\\((roaming|local|locallow)\\)?[^\\]+$|:\\users\\[^\\]+\\(music|pictures|videos|favorites|contacts|links|searches)\\[^\\]+$'}
+  - {ProgramPath|re: ':\\windows\\(ime|inf|web|logs|security|repair|system|apppatch|system32\\config\\systemprofile)\\[^\\]+$'}
+  - {ProgramPath|endswith: .scr, ProgramFolder: [downloads, user_temp, received, app_data]}
   # Much software lives below ProgramData, but it names its maker, and no script starts it.
   below: {ProgramFolder: program_data, ParentKind: [shell, script_host, office]}
   named: {Company|re: '\w\w'}
@@ -238,12 +249,13 @@ description_zh: 命令的写法与 Empire、Covenant、Sliver、Koadic、CrackMa
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1059]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   marks:
   - Command|contains: ['-nop -sta -w 1 ', '-sta -nop -window hidden', '-exec bypass -noni -nop -w 1 ', '-nop -w hidden -noni -c',
       '-noexit -command [console]::outputencoding=[text.utf8encoding]::utf8', 'if([intptr]::size -eq 4){$b=']
   - Command|contains|all: ['/q /c chcp ', ' 1> ', '.txt 2>&1']
+  - {EventID: [22, 3008], QueryName|startswith: [aaa.stage., baa.stage.]}
   condition: marks
 ---
 name: windows-attachment-is-code
@@ -283,6 +295,7 @@ detection:
         Path|re: '\.(docx?|xlsx?|pptx?|pdf|wps|rtf|jpg|png) *\.[a-z1]+$'}
   - {Activity: file_write, Path|endswith: [.js, .jse, .wsf, .com, .pif, .cmd, .iso],
       Path|re: '\\(downloads|desktop|temp)\\[^\\]+\.(docx?|xlsx?|pdf|rtf|jpg) *\.[a-z]+$'}
+  - {Activity: file_write, Path|endswith: .lnk, Path|re: '\.(docx?|xlsx?|pdf|jpg|txt)\.lnk$', Program: [powershell, cmd, wscript, winrar, 7zg, 7zfm]}
   condition: (marked and code) or double
 ---
 name: windows-archive-starts-script
@@ -296,8 +309,9 @@ tags: [attack.t1204.002, attack.t1566.001]
 logsource: {product: windows, category: process_creation}
 detection:
   started:
-    ParentProgram: [winrar, 7zfm, 7zg, 360zip, haozip, bandizip, kuaizip]
+  - ParentProgram: [winrar, 7zfm, 7zg, 360zip, haozip, bandizip, kuaizip]
     Program: [wscript, cscript, mshta, powershell, pwsh, regsvr32, certutil, bitsadmin, msbuild]
+  - {ParentProgram: [winrar, 7zfm], Program: cmd, CommandLine|re|i: '\.\w{3,4} +\.(cmd|bat)\b'}
   condition: started
 ---
 name: windows-shortcut-runs-command
@@ -365,12 +379,16 @@ logsource: {product: windows, category: file_write}
 detection:
   program: {Path|endswith: [.exe, .dll, .scr, .sys]}
   script:
-    Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace, certoc, certreq,
+  - Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace, certoc, certreq,
       desktopimgdownldr, imewdbld, regasm, regsvcs, installutil, scrcons, onenote]
     PathFolder: [app_data, user_temp, windows_temp, shared]
+  - {Program: [powershell, pwsh, cmd, rundll32, regsvr32, notepad], Path|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+$'}
   shell:
   - {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl, xcopy, expand, bitsadmin, wscript, cscript, mshta], PathFolder: shared}
   - {ProgramFolder: writable, Path|contains: [':\perflogs\', ':\windows\tasks\', ':\windows\tracing\', \spool\drivers\color\]}
+  - {Path|re: '\\\$recycle\.bin\\[^\\$]+$'}
+  - {ProgramFolder: writable, Path|re: ':\\users\\public\\[^\\]+$'}
+  - {Program: [wsmprovhost, wmiprvse, winrshost], PathFolder: shared}
   desktop: {Path|contains: \users\public\desktop\}
   code: {Path|endswith: [.bat, .cmd, .ps1, .vbs, .js, .hta]}
   condition: ((program and (script or shell)) or (code and shell)) and not desktop
@@ -390,6 +408,7 @@ detection:
   - Command|re: '\b(exec|eval) ?\(.{0,120}(b64decode|base64|urlopen|requests\.get|decompress|file_get_contents)'
   - Command|contains|all: [socket, connect(, subprocess]
   - Command|contains|all: [child_process, .connect(]
+  - {Command|contains: [child_process, os.system(, os.popen(, subprocess.], Command|re: '\((whoami|powershell|cmd|certutil|mshta)\b'}
   condition: inline and code
 ---
 name: windows-attack-tool-named
@@ -429,6 +448,11 @@ detection:
   - {Tool: [hydra, john], Arguments|startswith: [--wordlist, --format=nt, 'smb://', 'rdp://', 'ssh://']}
   - {Tool: certify, Arguments: [find, cas, pkiobjects]}
   - {Arguments: [smb, winrm, ldap], Arguments|all: [-u], Arguments|re: '^--(sam|lsa|ntds|local-auth|pass-pol|rid-brute)$'}
+  - {Arguments|all: [-m=add], Arguments: [-t=schtask, -t=schtaskbackdoor, -t=startupfolder, -t=reg, -t=service, -t=keepass]}
+  - {Arguments: [blockedr, -dc-ip]}
+  - {Arguments|all: [-group=all, -full]}
+  - {Tool: kdu, Arguments: [-dse, -map, -prv, -pse, -dmp]}
+  - {Tool: wsl, Arguments: kali-linux, Arguments|all: [--install]}
   function:
   - Tool: [invoke-sharp?ound*, invoke-sharpup, invoke-sharpweb, invoke-sharpview, invoke-seatbelt, invoke-certify, 'invoke-*katz', 'invoke-*potato',
       'invoke-*passwordspray*', 'invoke-*uacbypass*', 'invoke-poshrat*', invoke-wscriptbypassuac, invoke-zerologon, invoke-lazagne,
@@ -463,10 +487,10 @@ detection:
   - {Activity: file_write, Path|contains: ['\_mei*\nxc\', '\_mei*\cme\', '\_mei*\impacket', '\_mei*\pypykatz', '\_mei*\lazagne', \.nxc\, \.cme\,
       \adrecon-report-, \fgdump-log, _certipy., \dumpsvc.exe, \dumpext.dll, \servpw.exe, \servpw64.exe, \pstgdump.exe]}
   workstation:
-  - {EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER]}
+  - {EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER, kali]}
   - {EventID: 4776, Workstation: *clients}
   - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}
   - {EventID: [4673, 4674, 4703, 4798, 4799], ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
   - {EventID: [5441, 5447], FilterName: Custom Outbound Filter}
-  service: {Service: [krbscm, btobto, metsvc, uacbypassedservice]}
+  service: {Service: [krbscm, sliver, btobto, metsvc, uacbypassedservice]}
   condition: named or function or script or file or workstation or service

@@ -16,7 +16,8 @@ detection:
     Program: [svchost, lsass, lsm, csrss, smss, services, winlogon, wininit, spoolsv, explorer, taskhost, taskhostw, dllhost, conhost, rundll32, regsvr32,
       dwm, ctfmon, wmiprvse, runtimebroker, sihost, userinit, searchindexer, wuauclt, taskmgr, audiodg, werfault, cmd, powershell, wscript, cscript, mshta,
       # Other rules trust these by their names.
-      tiworker, trustedinstaller, poqexec, drvinst, msiexec, wevtutil, mmc, sdbinst, compattelrunner, dfsrs]
+      tiworker, trustedinstaller, poqexec, drvinst, msiexec, wevtutil, mmc, sdbinst, compattelrunner, dfsrs, smartscreen, fontdrvhost, logonui,
+      lsaiso, searchprotocolhost, searchfilterhost, dashost, wudfhost, taskeng, sppsvc]
     Image|contains: \
   home:
   - Image|re|i: '((:|Volume\d+)\\Windows|SystemRoot%?)\\(System32|SysWOW64|SysArm32)\\((wbem|WindowsPowerShell\\v1\.0)\\)?[^\\]+$'
@@ -131,7 +132,8 @@ tags: [attack.t1055, attack.t1134.004]
 logsource: {product: windows, category: process_creation}
 detection:
   parent:
-  - ParentProgram: [lsass, winlogon, csrss, wininit, smss, lsm, dns, dwm, logonui, searchindexer, searchprotocolhost, audiodg, fontdrvhost, calc, notepad]
+  - ParentProgram: [lsass, winlogon, csrss, wininit, smss, lsm, dns, dwm, logonui, searchindexer, searchprotocolhost, audiodg, fontdrvhost, calc,
+      notepad, wermgr, sethc, utilman, magnify, narrator, displayswitch, mobsync, ctfmon]
   - {ParentProgram: svchost, ParentCommandLine|contains: [termservice, termsvcs, ' -k rpcss']}
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, regsvr32, whoami, net, certutil, bitsadmin]}
   bare: {Command: rundll32}
@@ -147,7 +149,7 @@ description_zh: 程序优先加载同目录下的 DLL，伪造的 DLL 因此能�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1574.002, attack.t1574.001]
-logsource: {product: windows, category: image_load}
+logsource: {product: windows, category: activity}
 detection:
   name:
     ImageLoaded|endswith: [\version.dll, \vcruntime140.dll, \bthprops.cpl, \winmm.dll, \winhttp.dll, \wininet.dll, \uxtheme.dll, \dwmapi.dll, \userenv.dll, \wtsapi32.dll, \secur32.dll,
@@ -157,9 +159,12 @@ detection:
       \apphelp.dll, \dbgcore.dll, \wer.dll, \fltlib.dll, \cabinet.dll, \credui.dll, \dpapi.dll, \ncrypt.dll, \bcrypt.dll, \mswsock.dll,
       \textshaping.dll, \windowscodecs.dll, \wkscli.dll, \xmllite.dll, \urlmon.dll, \iertutil.dll, \mscorsvc.dll, \appvisvsubsystems64.dll,
       \outllib.dll, \jli.dll, \wsc.dll, \vftrace.dll]
-  folder: {ImageLoaded|contains: [\Users\, \ProgramData\, \Temp\, \Windows\Tasks\, \PerfLogs\, \$Recycle.Bin\]}
+  folder: {EventID: 7, ImageLoaded|contains: [\Users\, \ProgramData\, \Temp\, \Windows\Tasks\, \PerfLogs\, \$Recycle.Bin\]}
   signed: {Signed: 'true'}
-  condition: name and folder and not signed
+  planted: {Activity: file_write, Path|contains: [\microsoft\onedrive\, \microsoft\teams\], Path|endswith: [\version.dll, \iphlpapi.dll, \secur32.dll,
+      \cscapi.dll, \wtsapi32.dll, \userenv.dll]}
+  beside_program: {EventID: 7, Signed: 'false', Image|re|i: '^c:\\[^\\]+\\[^\\]+$', ImageLoaded|re|i: '^c:\\[^\\]+\\[^\\]+$'}
+  condition: (name and (folder or beside_program) and not signed) or planted
 ---
 name: windows-service-dll-hijack
 title: A library was slipped to a Windows service
@@ -184,6 +189,7 @@ detection:
   planted:
   - Path|endswith: *absent
   - Path|contains: '\windows\sys*.exe.local\'
+  - {Path|endswith: \internet explorer\iertutil.dll}
   update: {Program: [tiworker, trustedinstaller, poqexec, setuphost, wimserv], ProgramFolder: protected}
   condition: (unsigned and library) or (planted and not update)
 ---
@@ -203,6 +209,7 @@ detection:
   - {EventID: 4616, ProcessName|endswith: [\powershell.exe, \pwsh.exe, \cmd.exe]}
   - Command|re: '\.last(write|access)time(utc)? ?= ?(\d+[/-]\d|\(get-item |\[datetime\])'
   - Command|re: '::setlast(write|access)time(utc)?\([^,]+, ?\d+[/-]\d'
+  - {Command|contains: .last, Command|re: '\.last(write|access)time(utc)? ?= ?\(?get-date (-date )?\d'}
   changed:
     Provider_Name: Microsoft-Windows-Sysmon
     EventID: 2
@@ -250,6 +257,7 @@ detection:
   - {Tool: [set-content, add-content], Arguments|re: '^-stream=[^z$]'}
   - {Command|contains: '::$index_allocation'}
   - {Tool: [cmd, powershell], Input|re: '\.[a-z]{2,4}:\w'}
+  - {Tool: [regini, regedit, reg, esentutl, extrac32, expand, certutil], Arguments|re: '^[a-z]:\\[^:]+\.\w{2,4}:\w'}
   condition: stream
 ---
 name: windows-file-hidden
@@ -259,16 +267,19 @@ description: Explorer does not show such a file even when it shows hidden files.
 description_zh: 即使开启了“显示隐藏的文件”也看不到这类文件，蠕虫和挖矿木马常以此隐藏自身。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1564.001]
 logsource: {product: windows, category: command}
 detection:
   hidden:
   - {Tool: attrib, Arguments|all: [+h, +s]}
   - {Tool: attrib, Arguments: [+h, +s], ArgumentFolder: [shared, windows_temp, user_temp]}
+  - {Tool: attrib, Arguments: +h, ArgumentFolder: [app_data, program_data]}
   code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp, user_temp]},
       {Arguments|contains: \windows\fonts\}]
-  condition: hidden and code
+  by_script: {Command|contains: .attributes,
+      Command|re: '\.(exe|dll|bat|vbs|ps1)\b.{0,20}\.attributes ?\+?= ?\S*hidden|\\users\\public\\.{0,60}\.attributes ?\+?= ?\S*hidden'}
+  condition: (hidden and code) or by_script
 ---
 name: windows-system-file-taken-over
 title: The permissions of a system file were taken over
@@ -277,11 +288,14 @@ description: Only Windows Update may change these files. Taking one over is the 
 description_zh: 这些文件只应由系统更新修改，夺取其所有权通常是替换文件的前一步。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1222.001]
 logsource: {product: windows, category: command}
 detection:
-  tool: [{Tool: takeown}, {Tool: [icacls, cacls], Arguments: [-grant, -setowner, -deny, -g, -p, -d]}]
+  tool:
+  - {Tool: takeown}
+  - {Tool: [icacls, cacls], Arguments: [-grant, -setowner, -deny, -g, -p, -d]}
+  - {Tool: [ren, rename, rename-item, move], Arguments|re: '\\(sethc|utilman|osk|magnify|narrator)\.exe$'}
   file:
   - Arguments|re: '\\(system32|syswow64)\\[^\\]+\.(exe|dll)$'
   - Arguments|contains: [\windows defender, \winevt\logs, \config\sam, \config\security]
@@ -305,10 +319,12 @@ tags: [attack.t1574.001, attack.t1129]
 logsource: {product: windows, category: image_load}
 detection:
   loaded:
-    Image|contains: [':\Windows\System32\', ':\Windows\SysWOW64\', ':\Windows\explorer.exe']
+  - Image|contains: [':\Windows\System32\', ':\Windows\SysWOW64\', ':\Windows\explorer.exe']
     ImageLoaded|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \$Recycle.Bin\, \Downloads\, \Microsoft\WindowsApps\]
     ImageLoaded|endswith: [.dll, .cpl]
     Signed: 'false'
+  - {Image|endswith: [\rundll32.exe, \regsvr32.exe], Signed: 'false',
+      ImageLoaded|re|i: '\\(Temp|Roaming|ProgramData|Desktop)\\[^\\]+\.(dll|dat|ocx)$'}
   # Administrators register controls and import modules from where they have unpacked them.
   by_hand: {Image|endswith: [\regsvr32.exe, \powershell.exe, \msiexec.exe], ImageLoaded|contains: \Downloads\}
   condition: loaded and not by_hand
@@ -343,9 +359,10 @@ tags: [attack.t1036.005]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Path|endswith: [\svchost.exe, \lsass.exe, \csrss.exe, \smss.exe, \winlogon.exe, \wininit.exe, \services.exe, \spoolsv.exe, \taskhostw.exe,
+  - Path|endswith: [\svchost.exe, \lsass.exe, \csrss.exe, \smss.exe, \winlogon.exe, \wininit.exe, \services.exe, \spoolsv.exe, \taskhostw.exe,
       \dllhost.exe, \lsm.exe, \taskhost.exe, \rundll32.exe, \conhost.exe, \wmiprvse.exe, \runtimebroker.exe]
     Path|contains: [':\users\', ':\programdata\', ':\windows\temp\', ':\temp\', ':\perflogs\']
+  - {Path|re: ':\\(windows\\((system|fonts|debug|inf|help|ime|tasks)\\)?)?(svchost|lsass|csrss|smss|winlogon|services|spoolsv|dllhost)\.exe$'}
   image: {Path|contains: [\system32\, \syswow64\, \winsxs\, \amd64_, \x86_, \wow64_]}
   condition: written and not image
 ---
@@ -363,7 +380,7 @@ detection:
   written:
   - Program: [powershell, pwsh, wscript, cscript, mshta, certutil, winword, excel, w3wp, sqlservr]
     Path|contains: [':\windows\system32\', ':\windows\syswow64\']
-    Path|endswith: [.dll, .exe, .sys]
+    Path|endswith: [.dll, .exe, .sys, .scr, .cpl]
   - {Program: [cmd, xcopy, curl, bitsadmin, esentutl], Path|re: ':\\windows\\(system32|syswow64)\\(wbem\\|spool\\prtprocs\\\w+\\)?[^\\]+\.dll$'}
   module: {Path|contains: [\windowspowershell\, \config\systemprofile\, \driverstore\]}
   condition: written and not module

@@ -127,7 +127,7 @@ logsource: {product: windows, category: activity}
 detection:
   wiped:
   - {Tool: cipher, Arguments: -w}
-  - {Tool: sdelete, Arguments: [-s, -z, -c, -r, -p, -accepteula]}
+  - {Tool: sdelete, Arguments: [-s, -r, -p, -accepteula]}
   - {Tool: fsutil, Arguments: setzerodata}
   - {Tool: format, Arguments|all: ['?:', -y]}
   - {Tool: clear-disk, Arguments|all: [-removedata, -confirm=$false]}
@@ -135,7 +135,9 @@ detection:
   - {CommandSource: process, Tool: [rd, rmdir, del], Arguments: -s, Arguments|re: '^[a-z]:\\(\*(\.\*)?)?$'}
   - {EventID: [4656, 4663], ObjectName|endswith: ZZZZ.ZZZ}
   - {EventID: [11, 23, 26], TargetFilename|endswith: ZZZZ.ZZZ}
-  condition: wiped
+  # Administrators zero the free space before they shrink a virtual disk.
+  free_space: {Tool: sdelete, Arguments: [-z, -c]}
+  condition: wiped and not free_space
 ---
 name: windows-step-ransom-note
 title: A file with the name of a ransom note was written

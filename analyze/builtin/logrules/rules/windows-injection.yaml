@@ -57,8 +57,10 @@ tags: [attack.t1055, attack.t1134.001]
 logsource: {product: windows, category: process_open}
 detection:
   opened:
-    Access: [write, thread, all]
+  - Access: [write, thread, all]
     TargetProgram: [winlogon, services, wininit, csrss, smss, svchost, spoolsv, explorer, dllhost, taskhost, taskhostw, runtimebroker]
+  - {Access: duplicate, TargetProgram: winlogon}
+  - {Access: [write, thread, all], TargetProgram: [sysmon, sysmon64, msmpeng, mssense], ProgramFolder: writable}
   source:
   - Program: [powershell, wscript, cscript, mshta, rundll32, regsvr32, msbuild, installutil, winword, excel]
   - ProgramPath|contains: [\users\public\, \desktop\, \windows\tasks\, \perflogs\]

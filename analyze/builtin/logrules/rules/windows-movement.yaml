@@ -180,7 +180,7 @@ advice: Ask the account's owner whether they did it. If not, isolate both machin
 advice_zh: 向账号使用人核实是否本人操作。如不是，隔离两台主机，并重置该账号的口令。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1021.002]
 logsource: {product: windows, category: command}
 detection:
@@ -188,6 +188,7 @@ detection:
   - {Tool: net, Arguments: use, Arguments|re: '^\\\\[^\\]+\\admin\$$'}
   - {Tool: net, Arguments|all: [use], Arguments: [-u, -user], Arguments|re: '^\\\\[^\\]+\\(c|ipc)\$$'}
   - {Tool: [new-smbmapping, new-psdrive], Arguments|re: '^\\\\[^\\]+\\(admin|c)\$'}
+  - {Tool: net, Arguments: use, Arguments|re: '^\\\\\d+\.\d+\.\d+\.\d+\\c\$$'}
   removed: {Arguments|startswith: -del}
   condition: mounted and not removed
 ---
@@ -207,7 +208,7 @@ detection:
   added: {EventID: 5142, ShareLocalPath: ['C:', 'C:\', 'C:\Windows', 'C:\Windows\System32', 'C:\Windows\Temp']}
   built_in: {ShareName|endswith: [\C$, \ADMIN$]}
   command:
-  - {Command|re: '\bnet1? share \S+=c:(\\(windows)?)?( |$)'}
+  - {Command|re: '\bnet1? share \S+=c:(\\(windows|users)?)?( |$)'}
   - {Tool: new-smbshare, Arguments: ['-path=c:', '-path=c:\', '-path=c:\windows']}
   - {Key|contains: \lanmanserver\shares\, Value|re: 'path=c:\\(windows)?(\s|\\0|$)'}
   - {EventID: [5142, 5143], ShareName|endswith: \print$, ShareLocalPath|contains: [\Users\, \Temp]}
@@ -251,7 +252,7 @@ detection:
   - {Tool: register-scheduledtask, Arguments: -cimsession}
   - {Tool: schtasks, Arguments|all: ['-s=?*', -create, -xml]}
   wmi:
-  - {Tool: wmic, Arguments|all: [-node, call], Arguments: [create, install]}
+  - {Tool: wmic, Arguments|all: [-node, call], Arguments: [create, install, startservice, change]}
   - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [-computername, win32_process]}
   - {Command|re: '\[wmiclass\] ?\\\\[\w.-]{2,}\\root\\cimv2:win32_process'}
   - {Tool: invoke-cimmethod, Arguments|all: [-cimsession, win32_process, create]}
@@ -264,6 +265,7 @@ detection:
   remote_shell:
   - {CommandSource: process, Arguments|re: '^\\\\[\w.,-]+$', Command|re: ' [-/]([sc]|u \S+ .*[-/]p \S+|p \S+ .*[-/]u \S+) '}
   - {Tool: psexec, Arguments|startswith: ['\\\\', '@'], Arguments|re: '(^|\\)(cmd|powershell)(\.exe)?$'}
+  - {Tool: psexec, Arguments|startswith: ['\\\\', '@'], Arguments|all: [-accepteula, -d]}
   query: {Tool: [psinfo, pslist, psloglist, psloggedon, psshutdown, net, dir, shutdown]}
   condition: service or task or wmi or winrm or registry or (remote_shell and not query)
 ---
@@ -745,7 +747,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1021.006, attack.t1021.001, attack.t1047, attack.t1078]
 logsource: {product: windows, category: command}
 detection:

@@ -62,12 +62,14 @@ detection:
   - Value|re: 'rundll32(.*\\(appdata|programdata)\\|(\.exe)?\W* [\w-]+\.dll,(start|run|main|#\d+)$)'
   - ProgramFolder: [shared, received]
   - Value|re: '\\(appdata\\(roaming|local)|programdata)\\microsoft\\(windows\\)?[^\\]+\.(exe|dll)'
+  - {Value|re: '\\(svchost|lsass|csrss|winlogon|services|smss|dllhost|taskhostw?|conhost)\.exe|\.scr\b'}
+  - {Key|contains: \run\, Value|re: '^\S*\b(regsvr32|msbuild|forfiles|pcalua|cmd)(\.exe)?"? [^:]*(:\\[^p]|$)'}
   installed: {Value|re: '^"?([a-z]:\\program files|%programfiles|([a-z]:\\windows\\system32\\)?ctfmon)'}
   # Installers clean up after the next restart.
   cleanup: {Key|contains: \runonce\,
       Value|re: '^(\S*cmd(\.exe)?"? (/\w )+"?(del|rmdir|rd) |\S*rundll32\S* \S*advpack\.dll,delnoderundll32|"?[a-z]:\\[^&|]*\\package cache\\)[^&|]*$'}
   key_only: {EventID: 12}
-  rare_key: {Key|contains: [\policies\explorer\run\, \currentversion\runonceex\], Value|contains: \}
+  rare_key: {Key|contains: [\policies\explorer\run\, \currentversion\runonceex\], Value|contains: [\, .dll, .exe]}
   policy: {Program: [svchost, msiexec, tiworker], ProgramFolder: protected}
   condition: (run and unusual and not installed and not cleanup and not key_only) or (rare_key and not policy)
 ---
@@ -243,7 +245,9 @@ detection:
   installer: [{ParentProgram: msiexec}, {Program: [msiexec, tiworker, setuphost], ProgramFolder: protected}, {Command|contains: [' -u ', ' /u ', \program files]}]
   # The command line of sdbinst tells more than its writes do.
   own_write: {Program: sdbinst, Activity: [registry_write, file_write]}
-  windows_program: {Key|re: '\\custom\\(svchost|services|explorer|winlogon|lsass|spoolsv|utilman|sethc|osk|cmd)\.exe\\'}
+  windows_program:
+  - {Key|re: '\\custom\\(svchost|services|explorer|winlogon|lsass|spoolsv|utilman|sethc|osk|cmd)\.exe\\'}
+  - {Key|endswith: '\installedsdb\\*\databasepath', Value|contains: [\users\, \temp\]}
   condition: windows_program or ((command or registered or file) and not installer and not own_write)
 ---
 name: windows-com-hijack
@@ -264,6 +268,7 @@ detection:
   - {Key|startswith: hkcu\, Value|contains: scrobj.dll}
   - {Key|startswith: hkcu\, Program: [reg, powershell, pwsh, wscript, cscript, mshta, winword, excel]}
   - {Key|startswith: hkcu\, Program: null}
+  - {Value|re: ':\\users\\[^\\]+\\[^\\]+$'}
   redirected:
   - Key|endswith: \clsid\\*\scriptleturl\(default)
   - {Key|endswith: \clsid\\*\treatas\(default), Program: [reg, regedit, powershell, pwsh, wscript, cscript]}
@@ -313,6 +318,7 @@ detection:
       '\odbcinst.ini\\*\setup', '\protocols\filter\\*', '\volumecaches\\*\cleanupstring', '\appkey\\*\shellexecute',
       '\winsock2\parameters\\*\librarypath', '\currentversion\drivers32\\*', '\session manager\knowndlls\\*'], Value|contains: [\users\, \temp\,
       \perflogs\, \windows\tasks\, cmd.exe, powershell]}
+  - {Key|endswith: '\image file execution options\\*\globalflag', Value: '512'}
   standard: {Value|endswith: [\w32time.dll, \vmictimeprovider.dll, \vmwtimeprovider.dll, \rasadhlp.dll, 'autochk \*', binary data]}
   installer: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec, drvinst, compattelrunner], ProgramFolder: protected}
   # The spooler registers the monitors of printer drivers, which lie in System32 and so have no path.
@@ -403,10 +409,13 @@ detection:
   consumer:
   - CommandSource: wmi
   - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 21, Operation: Created, Consumer|contains: [CommandLineEventConsumer, ActiveScriptEventConsumer]}
-  - {Activity: process_creation, ParentProgram: scrcons, Program: [cmd, powershell, pwsh, mshta, rundll32, regsvr32, wscript, cscript]}
+  - {Activity: process_creation, ParentProgram: scrcons, Program: [cmd, powershell, pwsh, mshta, rundll32, regsvr32, wscript, cscript, net, schtasks,
+      whoami, msiexec]}
   - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 20, Operation: Created, Type: Script}
   - {EventID: 4662, ObjectServer: WMI, AdditionalInfo|contains: PutInstance, AdditionalInfo2|contains: [CommandLineEventConsumer,
       ActiveScriptEventConsumer]}
+  - {EventID: 7, Image|endswith: \scrcons.exe, ImageLoaded|endswith: [\wshom.ocx, \jscript.dll, \vbscript.dll]}
+  - {Activity: file_write, Path|re: '\\system32\\wbem\\mof\\[^\\]+\.mof$', Program: [cmd, powershell, mysqld, sqlservr, w3wp, spoolsv, share, system]}
   command:
     Command|contains: [commandlineeventconsumer, activescripteventconsumer, __filtertoconsumerbinding]
     Command|re: '(set-wmiinstance|new-ciminstance|\[wmiclass\]).{0,120}(eventconsumer|consumerbinding)|\bwmic .{0,120}(eventconsumer|consumerbinding) create'

@@ -24,6 +24,7 @@ detection:
     - '(::load|scriptblock\]::create)\(.{0,80}(download(string|data)|invoke-(webrequest|restmethod))'
   - Command|re: '(downloadstring\(|\.load\(http).{0,200}\b(iex|invoke-expression)( ?\(?\$| ?[;}]|$)'
   - {Command|re: '\b(iex|invoke-expression) ?\(.{0,20}nslookup '}
+  - {Command|re: '\.(invokescript|newscriptblock|addscript)\(.{0,80}(downloadstring|invoke-(webrequest|restmethod))'}
   condition: fetch and run
 ---
 name: windows-powershell-fetches-program
@@ -43,6 +44,7 @@ detection:
   - Command|re:
     - 'https?://[^ ,)]+\.(ps1|psm1|vbs|hta|bat|dll|scr|bin)\b'
     - '^.{0,120}webclient\)\.download(file|string|data)\(https?://'
+  - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1], Command|re: 'https?://.* -o(utf\w*)? '}
   temporary: {Command|re: 'https?://.{0,200}(\\temp\\|env:te?mp|%te?mp%|appdata|\\public\\|programdata)'}
   data: {Command|re: 'https?://[^ ,)]+\.(zip|cab|msu|csv|xml|json|pdf)\b'}
   # The rule windows-installer-fetched reports these.
@@ -285,9 +287,12 @@ detection:
       script_host]}
   - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1],
       Command|re: 'start-process \S*(env:(te?mp|appdata|public)|\\temp\\|\\users\\public\\)'}
+  - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1], Arguments|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+\.ps1$'}
+  - {Command|contains: 'assembly]::', Command|re: '::(unsafe)?load(file|from)\(\S*\\(users\\public|windows\\tasks|perflogs)\\'}
   data:
   - {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
   - {Tool: [type, get-content], Arguments|endswith: .ps1, PipedTo: powershell}
+  - {Tool: get-content, PipedTo: invoke-expression, CommandSource: process, ArgumentFolder: writable}
   condition: folder or data
 ---
 name: windows-installer-fetched

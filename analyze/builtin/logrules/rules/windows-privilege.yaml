@@ -308,6 +308,7 @@ detection:
   - {EventID: 6, ImageLoaded|contains: &folders [\Users\Public\, \Desktop\, \Downloads\, \Windows\Tasks\, \PerfLogs\]}
   - {EventID: 7045, ImagePath|contains: *folders, ImagePath|endswith: .sys}
   - {EventID: 4697, ServiceFileName|contains: *folders, ServiceFileName|endswith: .sys}
+  - {EventID: 6, ImageLoaded|endswith: [\Temp\WinRing0x64.sys, \Roaming\WinRing0x64.sys]}
   condition: driver or stray
 ---
 name: windows-script-logs-on
@@ -370,13 +371,16 @@ advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说
 level: medium
 proves: none
 tags: [attack.t1548.002]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
   seldom: {Program: [fodhelper, computerdefaults, cliconfg, mcx2prov, compmgmtlauncher, bitlockerwizardelev, tcmsetup]}
   script: {ParentProgram: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, winword, excel, 'python*']}
   other: {Program: [eventvwr, sdclt, slui, changepk, wsreset, dccw, iscsicpl, migwiz, pkgmgr, winsat, credwiz]}
   stray: {ParentImage|contains: [\Users\Public\, \Desktop\, \Downloads\, \AppData\Roaming\, \Windows\Tasks\, \PerfLogs\]}
-  condition: (seldom and (script or stray)) or (other and stray)
+  cleanup_task: {Tool: schtasks, Arguments|all: [-run, -i, '*\silentcleanup']}
+  process: {Activity: process_creation}
+  library: {EventID: 7, ImageLoaded|endswith: [\cmlua.dll, \cmstplua.dll], Image|contains: [\Users\, \Temp\, ':\ProgramData\']}
+  condition: (process and ((seldom and (script or stray)) or (other and stray))) or cleanup_task or library
 ---
 name: windows-stray-program-is-system
 title: A program in a user's folder started a shell as SYSTEM

@@ -59,7 +59,9 @@ proves: none
 tags: [attack.t1505.003, attack.t1190]
 logsource: {product: windows, category: process_creation}
 detection:
-  server: {ParentKind: web_server}
+  server:
+  - {ParentKind: web_server}
+  - {ParentProgram: [wsusservice, owstimer], Program: [cmd, powershell]}
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, bash, sh, wmic, schtasks, curl, net, reg, sc, msiexec, netstat, tasklist]}
   routine: {Command|contains: [rotatelogs, ffmpeg, soffice, wkhtmlto, mysqldump, 'cmd /c ver', 'cmd /c set', ' get processorid', ' get serialnumber']}
   chained: {Command|re: '[&|;] ?[a-z]| -enc'}
@@ -93,7 +95,7 @@ advice: Ask the administrator whether it was planned. If not, turn the log on ag
 advice_zh: 向管理员核实是否为计划内操作。如不是，恢复日志记录并排查网页后门。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -280,7 +282,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1098.002, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:

@@ -36,6 +36,8 @@ detection:
   - Command|re: '^(\S*\\)?cmd .{0,10}/[ck] '
   - Command|re: '(powershell|pwsh) .{0,60}-w[a-z]* (hidden|1) '
   - {Task|startswith: \microsoft\windows\, Command|contains: [\users\, \programdata\]}
+  - {Command|re: '^(\S*\\)?(regsvr32|certutil|bitsadmin|msbuild|installutil|regasm|pcalua|whoami)( |$)'}
+  - {Command|re: '^(\S*\\)?rundll32 [a-z]:\\([^wp]|programdata)'}
   managed: {Command|re: '^((\S*\\)?(cmd|powershell|pwsh|[wc]script) ([-/]\S+ (hidden |bypass |unrestricted |remotesigned )?)*)?(& ?)?([a-z]:\\program files|%programfiles|\S*\\microsoft\\windows defender\\platform\\|\S*\\windows\\ccm|\\\\[^\\]+\\(sysvol|netlogon)\\|\S*\\system32\\(silcollector\.cmd|\S*\\disableunusedsmb1\.ps1))[^&|;]*$'}
   housekeeping: {Command|re: '^(\S*\\)?cmd /c (shutdown|gpupdate|w32tm|cleanmgr|defrag|msg) [^&|]*$'}
   backup: {Command|re: '^[^&|;]* [d-z]:\\[^&|;]*(backup|备份)[^&|;]*$'}
@@ -65,6 +67,7 @@ detection:
   - {Tool: new-scheduledtaskaction, ArgumentFolder: [shared, user_temp, windows_temp]}
   - {Tool: new-scheduledtaskaction, Arguments|re: '^-execute=(\S*\\)?(mshta|rundll32|regsvr32|wscript|certutil|bitsadmin)\b'}
   - {Tool: new-scheduledtaskprincipal, Arguments: -runlevel=highest, CommandSource: process}
+  - {Tool: register-scheduledjob, Command|contains: [\users\public\, \windows\temp\, downloadstring]}
   com_object: {Command|contains|all: [schedule.service, .registertaskdefinition(], Command|re: '\.path ?= ?\S*(cmd|powershell|mshta|wscript|rundll32)\b'}
   at: {CommandSource: process, Tool: at, Command|re: '^at \d+:\d+ '}
   managed:
@@ -152,6 +155,7 @@ detection:
   - Command|re: '^\S+\.(bat|cmd|vbs|ps1)$'
   - ImagePath|re: &bare '^[^\\%. ]+$'
   - ServiceFileName|re: *bare
+  - {Command|re: '^(\S*\\system32\\)?(net1?|reg|schtasks|certutil|bitsadmin|wmic|netsh|forfiles|pcalua) '}
   # Hardware tools unpack their drivers into temporary folders, and some office programs are installed for one user.
   usual: [{Command|endswith: .sys}, {Command|re: '^\S*\\appdata\\(local|roaming)\\(kingsoft|dingtalk|tencent)\\'}]
   product_folder: {Command|re: '^\S*\\appdata\\(roaming|local)\\[^\\]+\\[^\\]+\\'}
@@ -221,7 +225,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1574.011, attack.t1564]
 logsource: {product: windows, category: activity}
 detection:
@@ -319,7 +323,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1562.001, attack.t1490]
 logsource: {product: windows, category: activity}
 detection:
@@ -327,7 +331,9 @@ detection:
     EventID: [4699, 4701]
     TaskName|contains: [\Windows\Windows Defender\, \Windows\BitLocker\, \Windows\WindowsBackup\, \Windows\SystemRestore\, \Windows\ExploitGuard\]
   service: {SubjectUserSid: [S-1-5-18, S-1-5-19, S-1-5-20]}
-  task: {Command|contains: [\windows\windows defender\, \windows\bitlocker\, \windows\windowsbackup\, \windows\exploitguard\]}
+  task:
+  - {Command|contains: [\windows\windows defender\, \windows\bitlocker\, \windows\windowsbackup\, \windows\exploitguard\]}
+  - {Tool: schtasks, Arguments: '-tn=\*'}
   removed: [{Tool: schtasks, Arguments: [-delete, -disable]}, {Tool: [disable-scheduledtask, unregister-scheduledtask]},
     {PipedTo: [disable-scheduledtask, unregister-scheduledtask]}]
   condition: (logged and not service) or (task and removed)

@@ -33,6 +33,7 @@ detection:
   - {Tool: cmdl32, Arguments|all: [-vpn, -lan]}
   - {Tool: rundll32, Command|re: '(imageview_fullscreen|generatetypelib) https?:'}
   - {Tool: [winword, excel, powerpnt, msaccess, visio, winproj], Arguments|re: '^https?://\S+\.(exe|dll|ps1|hta)$'}
+  - {Tool: certutil, Arguments: [-urlcache, -url, -verifyctl], Arguments|re: '\.(exe|dll|ps1|vbs|hta|bat)$', Arguments|all: [-f]}
   condition: (fetcher and address) or fetched
 ---
 name: windows-command-downloads-program
@@ -52,6 +53,8 @@ detection:
   - ArgumentFolder: [shared, windows_temp]
   - {Arguments|re: '^https?://([\w.-]+\.)?(pastebin\.com|paste\.ee|transfer\.sh|anonfiles\.com|mega\.nz|discordapp\.com|catbox\.moe|temp\.sh|trycloudflare\.com)/'}
   - {Output|endswith: [.exe, .dll, .ps1, .vbs, .hta, .bat, .scr], OutputFolder: writable}
+  - {Output|re: '\\(programdata|appdata\\roaming)\\[^\\]+$'}
+  - {Arguments|re: '^https?://(gist|raw)\.githubusercontent\.com/', OutputFolder: [user_temp, app_data], CommandSource: process}
   browser:
   - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, '://'], ParentKind: [shell, script_host]}
   - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, ' >']}
@@ -65,6 +68,7 @@ detection:
   - {Tools: curl, Command|re: 'curl .{0,200}\| (cmd|powershell)\b'}
   - Program: finger
   - {Command|startswith: ['esentutl ', 'expand ', 'extrac32 ', 'replace ', 'findstr ', 'print '], Command|contains: ['@ssl\', \davwwwroot\, \webdav\]}
+  - {Tool: ftp, Arguments|re: '^-s=.*\\(users\\public|windows\\temp|perflogs)\\'}
   saved: {Arguments: [-o, --output], Arguments|re: '^https?://\d+\.\d+\.\d+\.\d+[:/]'}
   inside: {Arguments|re: '://(2|10|59|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.'}
   condition: (client and (code or (saved and not inside))) or browser or other
@@ -76,7 +80,7 @@ description: The background transfer service works on the job's behalf, so the d
 description_zh: 后台智能传输服务（BITS）代为下载和执行，使这些行为看起来出自系统本身。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1197]
 logsource: {product: windows, category: activity}
 detection:
@@ -156,9 +160,10 @@ detection:
     - '^rundll32 \\\\+\d+\.\d+\.\d+\.\d+\\'
   - {Command|re: '^rundll32 [^,]+\.dll ?, ?(#\d+|startw)$', ParentKind: [shell, script_host, office]}
   - {Arguments|re: '(^|,)(dllregisterserver|dllinstall|plugininit)$', ParentKind: [shell, script_host, office], ArgumentFolder: [null, writable]}
+  - {Command|re: '^rundll32 \\\\[^\\ ]+\\', ParentKind: [shell, script_host, office]}
   known: [{Command|contains: zzzzinvokemanagedcustomactionoutofproc, ParentProgram: [msiexec, null]},
       {Command|re: '^rundll32 ([a-z]:\\windows\\system32\\)?(shell32|url\.dll|printui)'}]
-  named: {Arguments|re: '^[a-z]:\\[^,]+\.\w+,'}
+  named: {Arguments|re: '^([a-z]:\\[^,]+|[\w.\\-]+)\.\w+,'}
   usual_type: {Command|contains: [.dll, .cpl, .ocx, .drv, .ax, .ime, .inf]}
   condition: rundll32 and (library or (named and not usual_type)) and not known
 ---
@@ -180,6 +185,8 @@ detection:
   - Arguments|re: '(\\programdata|\\appdata\\(roaming|local(\\temp)?))\\[^\\]+$'
   - {Arguments|re: '^[a-z]:\\\S+\.(db|ini|html?|xml|mp3|csv|docx?|xlsx?|temp)$'}
   - {Arguments|re: '^\\\\\d+\.\d+\.\d+\.\d+(@\d+|\\(c|admin)\$)\\'}
+  - {Arguments|all: [-n, -i], ArgumentFolder: [app_data, user_temp, downloads], ParentKind: [shell, script_host]}
+  - {Arguments|re: '^\.\.\\[^\\]+\.\w{4,}$'}
   regsvr32: {Tool: regsvr32}
   condition: regsvr32 and file
 ---
@@ -218,7 +225,11 @@ detection:
       wuauclt, ftp, pcwrun, vshadow, diskshadow, desktopimgdownldr, register-cimprovider, mavinject, xwizard, verclsid, certoc, rasautou, ieexec, extexport,
       microsoft.workflow.compiler, aspnet_compiler, addinutil, finger, certutil, msra, dialer, wabmig, imewdbld]
   shell: {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, schtasks, whoami, calc]}
-  rundll32: {ParentProgram: rundll32, Program: [powershell, pwsh, mshta, certutil, bitsadmin, whoami, calc]}
+  rundll32:
+  - {ParentProgram: rundll32, Program: [powershell, pwsh, mshta, certutil, bitsadmin, whoami, calc]}
+  - {ParentProgram: [rundll32, regsvr32], Program: [wermgr, msra, mobsync, nltest, systeminfo, quser]}
+  - {ParentProgram: rundll32, Program: cmd, ParentCommandLine|endswith: [rundll32.exe, 'rundll32.exe"']}
+  - {ParentProgram: [msbuild, dllhost, gpupdate], Program: [whoami, nltest, quser]}
   installed: {Command|contains: \program files}
   # Batch files commonly restart themselves as administrator through mshta, with this argument.
   elevation: {Command|endswith: ' ::'}
@@ -245,6 +256,8 @@ detection:
   - {EventID: 5156, Application|endswith: *tools, DestPort: [80, 443, 8000, 8080, 8443]}
   - {EventID: 22, Image|endswith: [\regsvr32.exe, \cmstp.exe, \msxsl.exe, \eqnedt32.exe, \finger.exe, \regasm.exe, \regsvcs.exe],
       QueryName|re: '\.(com|net|org|top|xyz|io|ru|cc)$'}
+  - {EventID: 3, Initiated: 'true', Image|endswith: [\certutil.exe, \rundll32.exe, \msbuild.exe, \hh.exe], DestinationPort: [1337, 4443, 4444, 5555,
+      6666, 8000]}
   directory: {DestinationPort: [53, 88, 135, 389]}
   condition: connected and not directory
 ---
@@ -267,6 +280,8 @@ detection:
   - Command|endswith: [.xml, .txt, .jpg, .png, .dat]
   - {Tool: [regasm, regsvcs, installutil, msbuild, jsc], ArgumentFolder: [user_temp, windows_temp, shared]}
   - {Tool: addinutil, Arguments: [-addinroot, -pipelineroot], ArgumentFolder: writable}
+  - {Tool: msbuild, Command|re: '^msbuild [^/ -]\S*\.(xml|txt|csv|log) '}
+  - {Tool: installutil, Arguments|all: [-u, -logtoconsole=false]}
   rare: {Program: [microsoft.workflow.compiler, rcsi, dnx, texttransform]}
   installer: [{ParentKind: installer}, {ParentProgram: devenv, ParentFolder: installed}]
   condition: ((tool and file) or rare) and not installer
@@ -377,6 +392,7 @@ detection:
   folder:
   - {Command|contains: [\users\, \programdata\, \temp\, \windows\tasks\, ' \\\\']}
   - {Tool: control, Arguments|re: '^[a-z]:\\.*\.(cpl|dll)$', ArgumentFolder: null}
+  - {Tool: rundll32, Command|re: 'control_rundll [a-z]:\\[^wp]', ParentKind: [shell, script_host]}
   console: {Tool: mmc, Command|contains: [\downloads\, \appdata\local\temp\, \users\public\, \wechat files\, \xwechat_files\]}
   condition: (item and folder) or console
 ---
@@ -426,6 +442,7 @@ detection:
   - {Tool: xwizard, Arguments: runwizard, ParentKind: [shell, script_host, office]}
   - {Tool: verclsid, Arguments: -c, ParentKind: [shell, script_host]}
   - {Tool: msiexec, Arguments|startswith: 'transforms=http'}
+  - {Tool: explorer, Command|re: '/root,\S*\\(users\\public|temp|system32)\\', Arguments|endswith: .exe}
   shadow: {Command|startswith: 'vshadow ', Command|contains: ' -exec='}
   assistant: {Command|startswith: 'pcalua *-a '}
   from_desktop: {ParentProgram: [explorer, svchost]}
