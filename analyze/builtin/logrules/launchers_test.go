@@ -184,7 +184,7 @@ var rulesAboutTheProcess = []string{
 	"windows-office-shell", "windows-script-starts-payload", "windows-server-interpreter", "windows-service-starts-script",
 	"windows-shortcut-runs-command", "windows-spooler-shell", "windows-system-name-misplaced", "windows-system-process-starts-shell",
 	"windows-system-shell", "windows-task-starts-stray-code", "windows-uac-elevated-parent", "windows-service-account-explores",
-	"windows-command-disguised",
+	"windows-command-disguised", "windows-archive-starts-script",
 }
 
 func TestRulesAboutCommandsHoldInScriptsAndLaunchers(t *testing.T) {

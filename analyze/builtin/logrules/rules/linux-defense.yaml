@@ -107,6 +107,7 @@ detection:
   - Command|re: '(sysctl .*kernel\.(randomize_va_space|yama\.ptrace_scope) ?= ?0|echo 0 > ?/proc/sys/kernel/randomize_va_space)'
   - {Tool: [apt, apt-get, yum, dnf], Arguments: [remove, purge, erase], Arguments|re: '^auditd?$'}
   - {Tool: auditctl, Command|re: ' (never,exit|exit,never) -S all$'}
+  - {Tool: sed, Output|startswith: /etc/audit/, Arguments: [/-w/d, /-a/d, d, '1,$d']}
   audited: ['op=set audit_enabled=0 old=1']
   package: [{Origin: installer}, {ParentProgram: [augenrules, logrotate], ParentFolder: protected}]
   condition: ((service and stopped and not reload) or setting or audited) and not package
@@ -190,5 +191,5 @@ detection:
   forged: {Tool: touch, Arguments: [-r, -t, -d]}
   file:
   - {Command|re: ' ((/usr)?/(s?bin|lib(64)?/security)/\S+|/etc/(cron|pam|ld\.so|passwd|shadow)\S*|\S*(\.php|\.jspx?|authorized_keys|\.service|\.ko))( -.*)?$'}
-  - {Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/', Command|re: ' (/usr)?/s?bin/'}
+  - {Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/', Command|re: ' (/usr)?/s?bin/'}
   condition: forged and file

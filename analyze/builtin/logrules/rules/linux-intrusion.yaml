@@ -108,6 +108,7 @@ detection:
   - {Tool|exists: true, Command|startswith: [/dev/shm/, /run/shm/]}
   - {ToolKind: interpreter, Command|re: 'memfd_create|syscall\((319|279)\b'}
   - {Tool: dd, Output: '/proc/*/mem'}
+  # An export may hold only the SYSCALL records.
   - {event.code: SYSCALL, auditd.data.syscall: execve, process.executable|startswith: /dev/shm/}
   runtime: {ProgramPath|startswith: ['/memfd:runc', '/memfd:crun', '/memfd:lxc']}
   # Any program can choose those names, but a container's runtime is started by its own kind.

@@ -25,12 +25,17 @@ description_zh: 该账号从此可以取得 root 权限。
 level: medium
 proves: none
 tags: [attack.t1098]
-logsource: {product: linux}
+logsource: {product: linux, category: activity}
 detection:
   joined: {event.category: iam, group.name: [root, sudo, wheel, admin]}
   added: ["add '*' to group", 'added by * to group']
   audited: ['op=add-user-to-group grp="wheel"', 'op=add-user-to-group grp="sudo"', 'op=add-user-to-group grp="root"']
-  condition: (joined and added) or audited
+  command:
+  - {Tool: [usermod, useradd], Command|re: ' (-\w*[gG]|--groups|--gid)[ =](\S+,)?(sudo|wheel|root|0)(,| |$)'}
+  - {Tool: gpasswd, Arguments|all: [-a], Arguments: [sudo, wheel, root]}
+  # Provisioning scripts do the same.
+  unscripted: [{Origin: [web_server, database, application]}, {Origin: person, fengsui.process.run_by: [null, stray_code]}]
+  condition: (joined and added) or audited or (command and unscripted)
 ---
 name: linux-service-account-opened
 title: The account of a service was given a shell, or logged in
@@ -209,6 +214,7 @@ detection:
   - Command|re: 'LD_PRELOAD=.*(>>|tee -a) ?\S*(/etc/(profile|environment)|bashrc|_profile)'
   - Command|re: '(^|env |export |sudo )LD_(PRELOAD|AUDIT)=((/var)?/tmp|/dev/shm|\.)/'
   - {Path|startswith: /etc/ld.so.conf, Command|re: '^(echo|printf) ((/var)?/tmp|/dev/shm)\b'}
+  # An export may hold only the PATH records.
   - {event.code: PATH, auditd.data.nametype: CREATE, file.path: /etc/ld.so.preload}
   # Monitoring agents stay there for as long as they are installed.
   agent: {fengsui.inventory.text|re: '^/(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so$'}
@@ -233,7 +239,8 @@ detection:
   - {Tool: [insmod, modprobe], Arguments|contains: [diamorphine, reptile, adore-ng, suterusu, kovid, rootkit]}
   - {auditd.data.syscall: [init_module, finit_module], process.executable|startswith: [/tmp/, /var/tmp/, /dev/shm/, /home/]}
   rootkit: ['diamorphine: loading out-of-tree', 'reptile: loading out-of-tree', 'reptile_module: loading out-of-tree', 'adore_ng: loading out-of-tree']
-  condition: loaded or rootkit
+  own_driver: {Command|re: '^\S*insmod /root(/\w[\w.-]*)+$', fengsui.process.run_by: site_script}
+  condition: (loaded and not own_driver) or rootkit
 ---
 name: linux-setuid-shell
 title: A shell, an interpreter or a user's file was made setuid
@@ -298,8 +305,8 @@ detection:
   - {Activity: file_write, Path|startswith: *tables, ProgramFolder: writable}
   - {Activity: file_write, Path|startswith: *tables, Program: [redis-server, mysqld, postgres, httpd, apache2, nginx, 'php-fpm*']}
   - Command|contains: config set dir /var/spool/cron
-  - {Tool: crontab, Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/'}
-  - {Tool: [cp, mv, install], Path|startswith: *tables, Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/'}
+  - {Tool: crontab, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
+  - {Tool: [cp, mv, install], Path|startswith: *tables, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
   condition: payload or job or copied
 ---
 name: linux-startup-planted
@@ -328,7 +335,7 @@ detection:
   - {Path|re: &personal '/\.(bashrc|bash_profile|profile|zshrc|ssh/rc)$|/\.config/(autostart|systemd)/', Origin: [web_server, database]}
   - {Activity: file_write, Path|re: *personal, ProgramPath|re: '^/dev/shm/|^(/var)?/tmp/(.*/)?\.'}
   - {Tool: at, ArgumentFolder: shared}
-  - {Tool: [cp, mv, install], Path|startswith: *places, Arguments|re: '^(/var)?/tmp/\.|^/dev/shm/'}
+  - {Tool: [cp, mv, install], Path|startswith: *places, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
   condition: (written and payload) or unit
 ---
 name: linux-startup-changed

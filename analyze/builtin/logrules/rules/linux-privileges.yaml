@@ -227,7 +227,10 @@ detection:
   - {Tool: [cp, ln, tar, zip, 7z, rsync, install], ArgumentFolder: [shared, web_root]}
   # A check for empty or locked passwords shows no hash.
   - {Tool: grep, SearchPattern|re: '^\^?[\w.]*:?$|\$[0-9y]'}
-  counted: {Tool: grep, Arguments: [-c, -q]}
+  counted:
+  - {Tool: grep, Arguments: [-c, -q]}
+  - {Tool: cut, Command|re: '^\S+ -d ?: -f ?[13-9](,[3-9])* /etc/shadow$'}
+  - {Tool: cat, PipedTo: awk, fengsui.process.run_by: site_script}
   inline:
   - {ToolKind: interpreter, Command|re: '\b(open|read\w*|file_get_contents)\(/etc/shadow\b'}
   - {Tool: debugfs, Command|contains: /etc/shadow}
@@ -242,6 +245,7 @@ advice: Ask the owner of the account. If nobody can explain it, isolate the mach
 advice_zh: 向账号本人核实。如无法解释，隔离主机，并更换该主机上保存或使用过的口令和密钥。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1552.001, attack.t1552.004, attack.t1552.003]
 logsource: {product: linux, category: command}
 detection:

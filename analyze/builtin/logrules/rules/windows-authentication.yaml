@@ -371,6 +371,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
+routine: setting
 tags: [attack.t1556.002, attack.t1547.002, attack.t1556]
 logsource: {product: windows, category: activity}
 detection:

@@ -34,9 +34,10 @@ detection:
   - {Arguments|all: [tunnel, run, --token]}
   - {Tool: [3proxy, frps, wstunnel, rathole, iodine, pingtunnel, neoreg, suo5]}
   - {Tool: nc, Arguments|re: '^(-[knvu]*l[knvup]*|--listen)$'}
+  - {Tool: chisel, Arguments: [client, server]}
   ssh:
   - {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
-  - {Tool: [ssh, plink], Arguments|all: [-n], Arguments|re: '^-d=(\S+:)?\d+$'}
+  - {Tool: [ssh, plink], CommandSource: [process, service, task, autorun], Arguments|all: [-n], Arguments|re: '^-d=(\S+:)?\d+$'}
   condition: proxy or netsh or tool or ssh
 ---
 name: windows-tunnel-service

@@ -79,7 +79,9 @@ detection:
   # Anybody can name a folder after a vendor in these places.
   dropped: {ProgramFolder: [shared, user_temp, windows_temp, downloads, desktop, received]}
   # Only an agent in a protected folder has this origin. It unpacks its diagnostic tools into a temporary folder.
-  managed: {Origin: management, ProgramFolder: [user_temp, windows_temp]}
+  managed:
+  - {Origin: management, ProgramFolder: [user_temp, windows_temp]}
+  - {fengsui.process.run_by: signed_program, ProgramFolder: writable}
   condition: opened and (carrier or powershell or (injected and read_only) or ((dropped or not installed) and (injected or not (listing or managed))))
 ---
 name: windows-lsass-injection
@@ -108,6 +110,7 @@ advice: Find out which process was dumped. If it was LSASS, isolate the machine 
 advice_zh: 确认被转储的是哪个进程。如是 LSASS，隔离主机，并重置曾在该主机登录过的所有账号的口令。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1003.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -160,7 +163,8 @@ detection:
     SecurityPackageName|contains: [\lsasrv.dll, \negoexts.dll, \kerberos.dll, \msv1_0.dll, \tspkg.dll, \pku2u.dll, \cloudap.dll, \wdigest.dll, \schannel.dll,
       \credssp.dll, \livessp.dll, \msoidssp.dll, \sfapm.dll, \wsauth.dll, \ctxauth.dll]
   password_log: {Path|endswith: [\mimilsa.log, \kiwissp.log]}
-  condition: (registered and not installer) or (package and not known_package) or password_log
+  standard: {Key|endswith: \securityproviders, Value|re: '^((credssp|pwdssp)\.dll[, ]*)+$'}
+  condition: (registered and not installer and not standard) or (package and not known_package) or password_log
 ---
 name: windows-lsass-unsigned-module
 title: LSASS loaded an unsigned library
@@ -236,7 +240,6 @@ detection:
   - {Tool: mklink, Arguments|re: '\\system32\\config(\\(sam|security))?$'}
   - {Tool: reg, Arguments: save, Arguments|re: '^(hklm|hkey_local_machine)\\system$', Arguments|endswith: [.save, .hive]}
   - {Command|re: 'file\]::(copy|readallbytes)\([^,]*\\config\\(sam|security)\b'}
-  - {Tool: regedit, Arguments|all: [-e, hkey_local_machine\system]}
   - {Tool: wbadmin, Arguments|re: '\\config\\(sam|security)\b'}
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
@@ -244,7 +247,11 @@ detection:
   - {Path|endswith: [\sam, \security, \sam.bak, \sam.dmp, \sam.out], Program: [reg, esentutl, regedit]}
   - {Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16, HiveName|contains: [\Temp\SAM, \Temp\SECURITY]}
   share: {EventID: 5145, RelativeTargetName|endswith: [\config\SAM, \config\SECURITY, \RegBack\SAM, sam.hiv, sam.hive, sam.save, security.hive, security.save]}
-  condition: command or file or share
+  names_only: {Tool: reg, Command|re: '^reg query \S+\\users\\names\\?( /s)?$'}
+  backup:
+  - {Tool: [reg, regedit], Arguments: [hklm\system, hkey_local_machine\system], fengsui.process.run_by: site_script}
+  - {Tool: [reg, regedit], Arguments: [hklm\system, hkey_local_machine\system], winlog.event_data.Path|contains: ':\Program Files'}
+  condition: (command and not names_only and not backup) or file or share
 ---
 name: windows-sam-read
 title: An unusual program read the password store in the registry
@@ -263,7 +270,8 @@ detection:
   - ObjectName|endswith: [\Control\Lsa\JD, \Control\Lsa\GBG, \Control\Lsa\Skew1, \config\SAM]
   installed: {ProcessName|contains: [':\Windows\', ':\Program Files', ':\ProgramData\Microsoft\Windows Defender\', \360safe\, \huorong\]}
   carrier: {ProcessName|contains: [\reg.exe, \powershell.exe, \rundll32.exe, \esentutl.exe, \Temp\, \Users\, \Windows\Tasks\]}
-  condition: opened and store and (carrier or not installed)
+  secret: {EventID: 4662, ObjectType: SecretObject, ObjectName|endswith: [\DPAPI_SYSTEM, \NL$KM], SubjectUserSid|startswith: S-1-5-21-}
+  condition: (opened and store and (carrier or not installed)) or secret
 ---
 name: windows-secrets-dumped-remotely
 title: Registry hives were fetched from another machine
@@ -312,10 +320,14 @@ detection:
   file: {Activity: file_write, Path|endswith: \ntds.dit}
   own_folder: {Path|contains: [\ntds\ntds.dit, \winsxs\, \system32\ntds.dit, \servicing\, \softwaredistribution\]}
   engine: {Provider_Name: ESENT, EventID: [216, 325, 326, 327], Data|contains: [\Active Directory\ntds.dit, $SNAP_*\ntds.dit, \Temp\ntds.dit]}
-  created: {Provider_Name: ESENT, EventID: 325, Data|contains: [\Users\\*\ntds.dit, \ProgramData\\*ntds.dit, \PerfLogs\\*ntds.dit]}
+  created:
+  - {Provider_Name: ESENT, EventID: 325, Data|contains: [\Users\\*\ntds.dit, \ProgramData\\*ntds.dit, \PerfLogs\\*ntds.dit]}
+  - {EventID: [4656, 4663], ObjectName|endswith: \ntds.dit, ProcessName|contains: [\esentutl.exe, \cmd.exe, \powershell.exe, \xcopy.exe, \Users\,
+      \Temp\]}
   command:
   - Command|re: 'ntdsutil .{0,80}\bsn(apshot)? .{0,60}\b(create|mount)'
   - Command|re: 'wbadmin .{0,200}ntds\.dit'
+  - {Tool: ntdsutil, Arguments: ifm}
   condition: (file and not own_folder) or engine or created or command
 ---
 name: windows-shadow-copy-opened
@@ -357,12 +369,15 @@ tags: [attack.t1003, attack.t1555]
 logsource: {product: windows, category: activity}
 detection:
   program:
-  - Program: &tools [mimikatz, 'lazagne*', 'pwdump*', fgdump, gsecdump, quarkspwdump, secretsdump, pypykatz, safetykatz, sharpkatz, 'nanodump*', ppldump,
+  - Program: &tools ['mimikatz*', 'lazagne*', 'pwdump*', fgdump, gsecdump, quarkspwdump, secretsdump, pypykatz, safetykatz, sharpkatz, 'nanodump*',
+      ppldump,
       sharpdump, sharpdpapi, sharpchrome, sharpdecryptpwd, 'hack-browser-data*', webbrowserpassview, mailpv, netpass, wirelesskeyview, internalmonologue]
   - OriginalProgram: *tools
+  - Tool: *tools
   command:
   - Command|contains: [invoke-mimikatz, invoke-sessiongopher, invoke-mimikittenz, invoke-internalmonologue, invoke-credentialinjection, invoke-dcsync, invoke-safetykatz,
       invoke-wcmdump, invoke-nanodump, ' -just-dc', ' --dump-hash-local', ' --dump-hash-domain']
+  # NirSoft's password viewers save their results with these options.
   - {Arguments: [-stext, -scomma, -shtml], ArgumentFolder: [user_temp, shared, windows_temp]}
   service: {Service: [mimidrv, mimikatz, wceservice, fgexec, 'pwdump*', gsecdump, cachedump]}
   pipe: {PipeName|contains: [\lsadump, \cachedump, \wceservicepipe, \kekeo_]}
@@ -459,7 +474,10 @@ detection:
   cleanup:
   - {Tool: [del, erase, rd, rmdir, remove-item]}
   - {Tool: [get-childitem, get-item, join-path], PipedTo: [null, remove-item], Tools: remove-item}
-  opened: {EventID: 4663, ObjectName|endswith: &stores [\Login Data, \Network\Cookies, \key4.db, \key3.db, \logins.json, \cookies.sqlite]}
+  opened:
+  - {EventID: 4663, ObjectName|endswith: &stores [\Login Data, \Network\Cookies, \key4.db, \key3.db, \logins.json, \cookies.sqlite]}
+  - {EventID: 4663, ObjectName|contains: [\User Data\Local State, \Local Extension Settings\], ProcessName|contains: [':\Temp\', \Users\Public\,
+      \Desktop\, \Microsoft.NET\]}
   browser:
     ProcessName|contains: [':\Program Files', \Application\, \Mozilla Firefox\, \Opera\, \QQBrowser\, \SogouExplorer\, \Windows Defender\, \360safe\, \huorong\,
       \System32\Search, \System32\svchost.exe, \Windows\explorer.exe]
@@ -478,6 +496,7 @@ advice: Ask the user whether they did it. If not, isolate the machine, and reset
 advice_zh: 向用户核实是否本人操作。如不是，隔离主机，并重置保存在该主机上的口令。
 level: medium
 proves: credential_theft victim:suspicious
+routine: script
 tags: [attack.t1555, attack.t1552.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -615,7 +634,7 @@ logsource: {product: windows, category: activity}
 detection:
   command:
   - {Tool: certutil, Arguments: -exportpfx}
-  - {Tool: export-pfxcertificate, Arguments: [-filepath, -password, -cert]}
+  - {Tool: export-pfxcertificate, Arguments: [-filepath, -password, -cert, '*.pfx']}
   - {Tool: [dir, where, findstr, get-childitem], Arguments: [-s, -r, -recurse], Arguments|re: '\*\.(pfx|p12|ppk|pem)$'}
   - {Tool: [type, get-content, copy, xcopy, robocopy, copy-item], Arguments|re: '\\\.ssh\\id_(rsa|ed25519|ecdsa)$'}
   - {Tool: [findstr, find], SearchPattern|re: '^\W*\.(key|pfx|p12|ppk)$|private key'}
@@ -632,6 +651,7 @@ advice: Ask whether the script is the administrators'. If not, reset the user's 
 advice_zh: 核实脚本是否来自管理员。如不是，重置该用户的口令，并查明脚本的启动来源。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1056.002]
 logsource: {product: windows, category: command}
 detection:
@@ -762,6 +782,7 @@ detection:
   ticket_file: {Path|endswith: [.kirbi, .ccache]}
   logon_process:
   - {EventID: 4611, LogonProcessName: User32LogonProcesss}
+  # Rubeus sets these options when it impersonates a user, or logs on with a computer's certificate.
   - {EventID: 4769, TicketOptions: '0x40800018'}
   - {EventID: 4768, TargetUserName|endswith: $, PreAuthType: 16, TicketOptions: '0x40800010'}
   condition: command or program or ticket_file or logon_process
@@ -892,6 +913,40 @@ detection:
     Share: [admin$, '?$']
     Access: read
     Path|endswith: [.kdbx, .ppk, \id_rsa, \id_ed25519, \unattend.xml, \sysprep.inf, \consolehost_history.txt, \.git-credentials, \.aws\credentials, \winscp.ini,
-      \sitemanager.xml, \confcons.xml, \lsass.dmp]
+      \sitemanager.xml, \confcons.xml, \lsass.dmp, 'windows\temp\\*.dmp', .kirbi]
   routine: [{SubjectUserName|endswith: $}, {Access: write}]
   condition: read and not routine
+---
+name: windows-base-computer-ntlm-logon
+title: A computer account logged on with NTLM
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  logon: {EventID: 4624, LogonType: 3, AuthenticationPackageName: NTLM, TargetUserName|endswith: $}
+  condition: logon
+---
+name: windows-base-computer-replicates
+title: A computer account replicated the secrets of the directory
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  replicated: {EventID: 4662, SubjectUserName|endswith: $, Properties|contains: [1131f6ad-9c07-11d1-f79f-00c04fc2dcd2,
+      Replicating Directory Changes All]}
+  condition: replicated
+---
+name: windows-dcsync-as-computer
+title: The password hashes of the domain were replicated with a borrowed computer account
+title_zh: 域口令散列被冒用的计算机账号复制
+description: Domain controllers replicate with Kerberos. This session used NTLM, so the account's hash was probably stolen or relayed.
+description_zh: 域控制器之间使用 Kerberos 进行复制，而该会话使用了 NTLM，账号的散列很可能已被窃取或中继。
+advice: Isolate the source of the logon. Reset the computer account, the administrators' passwords and, twice, that of krbtgt.
+advice_zh: 隔离登录来源主机，重置该计算机账号和管理员口令，并重置 krbtgt 口令两次。
+level: high
+proves: credential_theft victim:suspicious
+tags: [attack.t1003.006]
+correlation:
+  type: temporal
+  rules: [windows-base-computer-ntlm-logon, windows-base-computer-replicates]
+  aliases: {session: {windows-base-computer-ntlm-logon: TargetLogonId, windows-base-computer-replicates: SubjectLogonId}}
+  group-by: [Computer, session]
+  timespan: 5m

@@ -67,7 +67,7 @@ logsource: {product: windows, category: activity}
 detection:
   disabled:
   - {Tool: auditpol, Arguments: [-clear, -remove, -success=disable, -failure=disable]}
-  - {Tool: wevtutil, Arguments: [sl, set-log], Arguments|re: '^-((e|enabled)=false|lfn=|logfilename=|ca=)'}
+  - {Tool: wevtutil, Arguments: [sl, set-log], Arguments|re: '^-((e|enabled)=(false|0)|lfn=|logfilename=|ca=)'}
   - {Tool: [sc, net], Arguments: [stop, delete, pause, start=disabled], Arguments|re: &services '^(eventlog|sysmon(64|drv)?|wecsvc|winlogbeat|nxlog)$'}
   - {Tool: [stop-service, suspend-service], Arguments|re: *services}
   - {Tool: set-service, Arguments: disabled, Arguments|re: *services}
@@ -91,11 +91,12 @@ detection:
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
     # The system's state, logons, process starts, the policy itself, accounts, groups, the directory and Kerberos.
     SubcategoryGuid|contains: [0cce9210-, 0cce9211-, 0cce9215-, 0cce921b-, 0cce922b-, 0cce922f-, 0cce9235-, 0cce9236-, 0cce9237-, 0cce923b-, 0cce923c-,
-      0cce923f-, 0cce9240-, 0cce9242-]
+      0cce923f-, 0cce9240-, 0cce9242-, 0cce9227-, 0cce9224-, 0cce9244-, 0cce9228-, 0cce9230-, 0cce9217-]
   group_policy: {SubjectUserSid: S-1-5-18}
   log_file: {Key|endswith: \services\eventlog\security\file}
   usual_folder: {Value|endswith: \winevt\logs\security.evtx}
-  condition: disabled or (policy and not group_policy) or (log_file and not usual_folder)
+  baseline: {Tool: auditpol, Arguments|all: [-set, -success=enable, -failure=disable]}
+  condition: (disabled and not baseline) or (policy and not group_policy) or (log_file and not usual_folder)
 ---
 name: windows-logging-disabled
 title: Logging was turned off in the registry
@@ -168,7 +169,7 @@ detection:
   - {Tool: mpcmdrun, Arguments|all: [-removedefinitions, -all]}
   - {Tool: wmic, Arguments|all: [msft_mppreference, call], Arguments: [add, set]}
   - {Tool: [dism, uninstall-windowsfeature, remove-windowsfeature], Arguments|startswith: windows-defender, Command|re: 'disable-feature|-windowsfeature'}
-  - {Tool: [invoke-cimmethod, invoke-wmimethod], Arguments: msft_mppreference}
+  - {Tool: [invoke-cimmethod, invoke-wmimethod], Arguments: msft_mppreference, Command|contains: [disable, exclusion]}
   - {Tool: disable-windowsoptionalfeature, Arguments: [windows-defender, windows-defender-features]}
   condition: (setting and weakened) or removed
 ---
@@ -235,7 +236,7 @@ detection:
   - EventID: [5001, 5010, 5012]
   - {EventID: 5007, New Value|contains: &settings [\Exclusions\, TamperProtection = 0x0, TamperProtection = 0x4, Monitoring = 0x1,
       DisableIOAVProtection = 0x1, DisableScriptScanning = 0x1, DisableBlockAtFirstSeen = 0x1, EnableControlledFolderAccess = 0x0,
-      \AllowedApplications\]}
+      \AllowedApplications\, '\ASR\Rules\\* = 0x0', 'DefaultAction\\* = 0x6', EnableNetworkProtection = 0x0]}
   - {EventID: 5007, NewValue|contains: *settings}
   condition: (((defender and setting) or other or removed) and not managed) or (command and not installed) or (own_log and reported)
 ---
@@ -260,14 +261,15 @@ detection:
   stop:
   - Tool: [taskkill, tskill, pskill, pssuspend, ntsd, stop-process, stop-service]
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled]}
-  - {Tool: set-service, Arguments: [disabled, manual, stopped]}
+  - {Tool: set-service, Arguments: [disabled, stopped]}
   - {Tool: fltmc, Arguments: unload}
   - {Tool: wmic, Arguments: [delete, terminate, uninstall, stopservice, changestartmode]}
   - PipedTo: [stop-process, stop-service]
   - {Tool: [suspend-service, remove-service]}
-  - {Tool: [sc, psservice], Arguments: [pause, stop, start=demand]}
+  - {Tool: [sc, psservice], Arguments: [pause, stop]}
   installer: [{ParentKind: installer}, {ParentFolder: installed, ParentImage|contains: [\360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}]
-  condition: product and stop and not installer
+  accessory: {Command|re: '^\S+( stop| delete| [-/]\w+)* (mcafee webadvisor|sophos autoupdate( service)?)( [-/]\w+| silentlycontinue)*$'}
+  condition: product and stop and not installer and not accessory
 ---
 name: windows-malware-found
 title: Windows Defender found malware
@@ -316,6 +318,7 @@ detection:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
   - {Provider_Name|contains: Firewall, EventID: [2033, 2059], ModifyingApplication|endswith: [\netsh.exe, \powershell.exe]}
+  - {EventID: 5157, Application|endswith: [\mssense.exe, \senseir.exe, \csfalconservice.exe, \sentinelagent.exe]}
   added: {Provider_Name|contains: Firewall, EventID: [2004, 2071, 2097]}
   inbound: {Direction: 1, Action: 3}
   any_traffic: {ApplicationPath: null, ServiceName: null, LocalPorts: [null, '\*'], Protocol: [6, 17, 256], RemoteAddresses: '\*'}
@@ -628,6 +631,8 @@ detection:
   - {Tool: [sc, net], Arguments: [stop, delete, start=disabled], Arguments|re: '^(bfe|wscsvc|sense|securityhealthservice)$'}
   - {Key|endswith: [\services\sysmondrv\imagepath, \services\eventlog\imagepath], Program: [reg, powershell, pwsh]}
   - {Tool: [stop-service, remove-service], Arguments: [bfe, wscsvc, sense, securityhealthservice]}
+  - {Tool: [sc, set-service], Arguments: [start=demand, manual], Arguments|contains: [windefend, wdfilter, zhudongfangyu, hipsdaemon, mcshield,
+      sepmasterservice]}
   installed: {ProgramPath|contains: [':\program files', \system32\services.exe]}
   condition: disabled and not installed
 ---
@@ -700,12 +705,15 @@ detection:
   # These are a monitored pattern, a broken RPC message, a valid account that may not use Remote Desktop, and a flood.
   audited:
   - {Channel: Security, EventID: [4618, 4816, 4825, 5148]}
-  - {Channel: Security, EventID: [4961, 4962, 4822, 4823]}
+  # IPsec has dropped a replayed packet.
+  - {Channel: Security, EventID: [4961, 4962]}
   library:
   - {Provider_Name: Microsoft-Windows-DHCP-Server, EventID: [1031, 1032, 1034]}
+  # A revoked driver or program was presented.
   - {Channel|contains: CodeIntegrity, EventID: [3021, 3023, 3032, 3036]}
   antivirus:
   - {Channel: Application, Provider_Name|contains: [Symantec, McLogEvent, Sophos, ESET, Kaspersky, Trend Micro, Malwarebytes],
         Data|contains: [Trojan., Trojan/, Troj/, Backdoor., HackTool, Mimikatz, Meterpreter, Webshell, Ransom.]}
   - {Provider_Name: Microsoft Antimalware, EventID: [1006, 1116, 1117]}
+  - {EventID: 4100, Payload|contains: ScriptContainedMaliciousContent}
   condition: exploit or mitigated or netlogon or kerberos or audited or library or antivirus

@@ -387,7 +387,8 @@ detection:
     OperationType: '%%14674'
     # These are the extensions for scheduled tasks, scripts and services.
     AttributeValue|contains: [AADCED64-746C-4633-A97C-D61349046527, 42B5FAAE-6536-11D2-AE5A-0000F87571E3, 91FBB303-0CD5-4055-BF42-E512A681B325]
-  default_policy: {EventID: 5136, ObjectDN|startswith: ['CN={31B2F340-016D-11D2-945F-00C04FB984F9}', 'CN={6AC1786C-016F-11D2-945F-00C04FB984F9}']}
+  default_policy: {EventID: [5136, 5141], ObjectDN|startswith: ['CN={31B2F340-016D-11D2-945F-00C04FB984F9}',
+      'CN={6AC1786C-016F-11D2-945F-00C04FB984F9}']}
   file: {Path|re: '\\sysvol\\.*\\policies\\.*\\(scheduledtasks\.xml|services\.xml|(ps)?scripts\.ini)$'}
   replication: {Program: [dfsrs, ntfrs, svchost], ProgramFolder: protected}
   command: {Command|contains: [new-gpoimmediatetask, sharpgpoabuse, ' --addcomputertask', ' --addcomputerscript', ' --addusertask']}
@@ -442,6 +443,7 @@ advice: Ask the DNS administrator. If the change is not theirs, undo it and exam
 advice_zh: 向 DNS 管理员核实。如非其操作，撤销该变更，并排查记录指向的主机。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1557]
 logsource: {product: windows, category: activity}
 detection:
@@ -452,6 +454,7 @@ detection:
   - {EventID: 541, Setting|contains: GlobalQueryBlockList}
   - {Key|endswith: \dns\parameters\enableglobalqueryblocklist, Value: '0'}
   - Command|contains: [/enableglobalqueryblocklist 0, set-dnsserverglobalqueryblocklist -, new-adidnsnode -, invoke-dnsupdate -]
+  # The name carries marshalled target information, which redirects Kerberos.
   - {EventID: [22, 3008], QueryName|contains: 1UWhRCAAAAA}
   - {Arguments|contains: 1uwhrcaaaaa}
   - {Tool: [dnscmd, 'add-dnsserverresourcerecord*'], Arguments: [wpad, '-name=\*'], Command|contains: add}

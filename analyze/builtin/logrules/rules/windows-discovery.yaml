@@ -46,16 +46,19 @@ detection:
   - {Arguments|re: '^-sc=(u:|c:|g:|adinfo|dcmodes|domainlist|gpodmp|oudmp|exchaddresses|computers_active)'}
   - {Arguments|all: [-default, -s=base], Arguments|contains: [lockout, pwd]}
   - {Arguments: [--bhdump, --certdump, --zipfilename, --nosavecache]}
-  - {Tool: [get-domainou, get-netgpogroup, get-domainpolicydata, get-domainfileserver, get-domaindfsshare, get-domaingpolocalgroup, get-forestdomain,
-      get-forestglobalcatalog, get-netou, get-netrdpsession, get-netlocalgroupmember, get-netfileserver]}
+  - {Tool: [get-netgpogroup, get-domainpolicydata, get-domainfileserver, get-domaindfsshare, get-domaingpolocalgroup,
+      get-netou, get-netrdpsession, get-netlocalgroupmember, get-netfileserver]}
   program:
   - Program: &tools [sharphound, adfind, sharpview, rusthound, soaphound, snaffler, adrecon]
   - OriginalProgram: *tools
+  - Tool: *tools
   output:
   - Path|endswith: _bloodhound.zip
   - Path|re: '\\\d{14}_computers\.json$'
   - {Path|endswith: .json, Path|re: '\\\d{14}_(gpos|ous|containers)\.json$'}
-  condition: command or program or output
+  # Administrators give their own functions these names too, in script files.
+  typed: {Tool: [get-domainou, get-forestdomain, get-forestglobalcatalog], winlog.event_data.Path: null}
+  condition: command or program or output or typed
 ---
 name: windows-weak-account-search
 title: The directory was searched for accounts that are easy to attack
@@ -146,6 +149,8 @@ detection:
   - Command|re: 'wmic (useraccount|group) '
   - Command|contains: [dsquery user, dsquery group, dsquery computer, 'get-aduser -filter \*', 'get-adgroup -filter \*', 'get-adcomputer -filter \*',
       get-localgroupmember -, get-localgroupmember administrators, cmdkey /list]
+  - {Tool: [get-localuser, get-localgroup], CommandSource: process}
+  - {Tool: [get-wmiobject, get-ciminstance], Arguments: [win32_useraccount, win32_group], CommandSource: process}
   # Agents check the baseline every day, and net1 repeats the command of net.
   routine: [{ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}, {ParentImage|endswith: ':\Windows\System32\net.exe'}]
   condition: listed and not routine
@@ -241,6 +246,7 @@ advice: Ask whether the scan was approved. If not, isolate the machine, and look
 advice_zh: 核实扫描是否经过批准。如没有，隔离主机，并排查它随后连接了哪些主机。
 level: medium
 proves: intrusion victim:suspicious
+routine: script
 tags: [attack.t1018, attack.t1046]
 logsource: {product: windows, category: activity}
 detection:
@@ -259,6 +265,7 @@ detection:
   - {Activity: process_creation, OriginalProgram: [advanced_ip_scanner, advanced_port_scanner, netscan, nbtscan, ladon, 'kportscan*']}
   - {Activity: file_write, Path|contains: [\temp\advanced ip scanner, \temp\advanced port scanner]}
   - {Tool: pingcastle, Arguments: --scanner}
+  - {Tool: [fscan, fscan64, kscan, ladon, masscan]}
   condition: scan
 ---
 name: windows-base-discovery-command
@@ -359,6 +366,7 @@ detection:
   - Command|re: 'dsquery (user|group|computer|server|subnet|ou)( domainroot| forestroot)?( -limit 0| -name \*)*( ?>|$)'
   - Command|re: '\\directory\\ldap .{0,40}\bds_(user|group|computer)\b'
   - Command|re: 'adsisearcher\] ?[(&]*object(category|class)=(user|person|group|computer|organizationalunit)\){1,3}\.findall\('
+  - {Tool: [get-wmiobject, get-ciminstance], Arguments: [ds_user, ds_group, ds_computer]}
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   agent: {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
   condition: listed and not repeated_by_net1 and not agent
@@ -373,9 +381,14 @@ detection:
     Command|re: '^net ((users?|share|sessions?|accounts|config \w+)|(localgroup|groups?|view)( [^/]+)?)( /do\w*| /all)?$'
   - {Program: whoami, Command|contains: [/all, /priv]}
   - {Program: wmic, Command|contains: [' useraccount', ' group ', ' ntdomain', ' share ']}
+  - {Program: [powershell, pwsh], Tools: [get-localuser, get-localgroup, get-localgroupmember, get-aduser, get-adgroup, get-adcomputer, get-smbshare,
+      get-addefaultdomainpasswordpolicy]}
+  - {Program: dsquery}
+  - {Program: cmdkey, Arguments: -list}
   agent: {ParentImage|contains: ':\Program Files'}
   system: {User|endswith: \SYSTEM}
-  condition: listed and not (agent and system)
+  scripted: {fengsui.process.run_by: site_script}
+  condition: listed and not (agent and system) and not scripted
 ---
 name: windows-account-survey
 title: Accounts, groups and shares were listed one after another

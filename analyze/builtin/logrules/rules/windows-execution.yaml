@@ -255,6 +255,7 @@ detection:
   - Command|contains: ['-nop -sta -w 1 ', '-sta -nop -window hidden', '-exec bypass -noni -nop -w 1 ', '-nop -w hidden -noni -c',
       '-noexit -command [console]::outputencoding=[text.utf8encoding]::utf8', 'if([intptr]::size -eq 4){$b=']
   - Command|contains|all: ['/q /c chcp ', ' 1> ', '.txt 2>&1']
+  # Cobalt Strike's DNS stager asks for these names first.
   - {EventID: [22, 3008], QueryName|startswith: [aaa.stage., baa.stage.]}
   condition: marks
 ---
@@ -382,7 +383,7 @@ detection:
   - Program: [wscript, cscript, mshta, certutil, hh, wmic, cmstp, msxsl, ftp, finger, esentutl, extrac32, print, replace, certoc, certreq,
       desktopimgdownldr, imewdbld, regasm, regsvcs, installutil, scrcons, onenote]
     PathFolder: [app_data, user_temp, windows_temp, shared]
-  - {Program: [powershell, pwsh, cmd, rundll32, regsvr32, notepad], Path|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+$'}
+  - {Program: [powershell, pwsh, cmd, rundll32, regsvr32, notepad], EventID: [11, 4663], Path|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+$'}
   shell:
   - {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl, xcopy, expand, bitsadmin, wscript, cscript, mshta], PathFolder: shared}
   - {ProgramFolder: writable, Path|contains: [':\perflogs\', ':\windows\tasks\', ':\windows\tracing\', \spool\drivers\color\]}
@@ -424,7 +425,8 @@ tags: [attack.t1059, attack.t1204.002]
 logsource: {product: windows, category: activity}
 detection:
   named:
-  - Program: &tools [rubeus, kekeo, certipy, forgecert, whisker, seatbelt, sharpup, sharpersist, sharpwmi, sharpmove, sharprdp, sharpweb, sharpsccm,
+  - Program: &tools ['rubeus*', 'rottenpotato*', kekeo, certipy, forgecert, whisker, seatbelt, sharpup, sharpersist, sharpwmi, sharpmove, sharprdp,
+      sharpweb, sharpsccm,
       sharpwsus, sharplaps, sharpshares, sharpchisel, sharpevtmute, sharpimpersonation, sharpldapwhoami, sharpldapmonitor, sharpsuccessor, sharptoken,
       sharpzerologon, sharpsecdump, sharproast, sharpedrchecker, 'kerbrute*', 'winpeas*', crackmapexec, netexec, nxc, smbmap, inveigh, coercer,
       'krbrelay*', '*dumpert*', handlekatz, lsassy, pplblade, pplfault, pplkiller, wce, wsass, xordump, mirrordump, createminidump, physmem2profit,
@@ -435,7 +437,7 @@ detection:
       psattack, nofilter, sharpsploit, sharpcloud, sharpgpo, sharpspray, sharpgpoabuse, sharpdomainspray, sharpexec, sharpmapexec, sharpnopsexec,
       sharpchromium, sharpwifigrabber, sharpminidump, sharplocker, sharplogger, sharpstay, sharptask, sharpblock, sharpbypassuac, sharpkiller,
       sharpview, sharpsqltools, sqlrecon, standin, group3r, grouper2, adfsdump, adcspwn, passthecert, bettersafetykatz, keethief, keefarce, dploot,
-      donpapi, pplmedic, edrkillshifter, edrprison, realblindingedr, kdmapper, dsefix, powertool, powertool64, gmer, dcontrol, purplesharp,
+      donpapi, pplmedic, edrkillshifter, edrprison, realblindingedr, kdmapper, dsefix, dcontrol, purplesharp,
       stracciatella, powershdll, roguepotato, 'juicypotato*', sweetpotato, 'godpotato*', efspotato, sharpefspotato, sigmapotato, remotepotato0,
       localpotato, badpotato, tokenvator, beroot, mitm6, 'impacket-*', 'secretsdump_*', 'wmiexec_*', 'smbexec_*', 'atexec_*', 'dcomexec_*',
       ntdsdumpex, ntdsaudit, routerpassview, vncpassview, dialupass, mspass, rdpv, pstpassword, sniffpass, operapassview, vaultpasswordview, dubrute,
@@ -448,11 +450,11 @@ detection:
   - {Tool: [hydra, john], Arguments|startswith: [--wordlist, --format=nt, 'smb://', 'rdp://', 'ssh://']}
   - {Tool: certify, Arguments: [find, cas, pkiobjects]}
   - {Arguments: [smb, winrm, ldap], Arguments|all: [-u], Arguments|re: '^--(sam|lsa|ntds|local-auth|pass-pol|rid-brute)$'}
+  # The options of SharPersist, EDRSilencer, Impacket and Seatbelt reveal a renamed copy.
   - {Arguments|all: [-m=add], Arguments: [-t=schtask, -t=schtaskbackdoor, -t=startupfolder, -t=reg, -t=service, -t=keepass]}
   - {Arguments: [blockedr, -dc-ip]}
   - {Arguments|all: [-group=all, -full]}
   - {Tool: kdu, Arguments: [-dse, -map, -prv, -pse, -dmp]}
-  - {Tool: wsl, Arguments: kali-linux, Arguments|all: [--install]}
   function:
   - Tool: [invoke-sharp?ound*, invoke-sharpup, invoke-sharpweb, invoke-sharpview, invoke-seatbelt, invoke-certify, 'invoke-*katz', 'invoke-*potato',
       'invoke-*passwordspray*', 'invoke-*uacbypass*', 'invoke-poshrat*', invoke-wscriptbypassuac, invoke-zerologon, invoke-lazagne,
@@ -460,37 +462,58 @@ detection:
       invoke-processhunter, invoke-checklocaladminaccess, invoke-userimpersonation, invoke-dnsexfiltrator, invoke-powerthief, invoke-runascs,
       invoke-sqloscmd, invoke-wmimplant, invoke-netripper, start-dnscat2, winpwn, add-scrnsavebackdoor, add-exfiltration,
       do-exfiltration, install-ssp, install-servicebinary, write-servicebinary, write-useraddmsi, find-pathdllhijack, find-processdllhijack,
-      find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-unquotedservice, get-serviceunquoted, get-foresttrust,
-      get-netforesttrust, get-domainforeignuser, set-domainuserpassword, set-macattribute, set-masterbootrecord, enable-duplicatetoken,
-      new-elevatedpersistenceoption, new-userpersistenceoption, copy-vss, 'invoke-sharp?ersist', invoke-sharpdump, invoke-sharpwsus,
+      find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-serviceunquoted,
+      get-netforesttrust, get-domainforeignuser, set-macattribute, set-masterbootrecord, enable-duplicatetoken,
+      new-elevatedpersistenceoption, new-userpersistenceoption, 'invoke-sharp?ersist', invoke-sharpdump, invoke-sharpwsus,
       invoke-sharpsploit, invoke-whisker, invoke-snaffler, invoke-grouper2, invoke-ppldump, invoke-powerdpapi, invoke-powerextract,
       invoke-tokenduplication, invoke-envbypass, invoke-sdcltbypass, invoke-psuacme, invoke-amsibypass, invoke-winenum, invoke-hostrecon,
-      invoke-egresscheck, invoke-postexfil, invoke-paranoia, invoke-wmicommand, invoke-eventhunter, invoke-reverttoself, invoke-downgradeaccount,
+      invoke-egresscheck, invoke-postexfil, invoke-paranoia, invoke-eventhunter, invoke-reverttoself, invoke-downgradeaccount,
       invoke-sqlescalatepriv, invoke-sqluncpathinjection, invoke-kerbrute, invoke-aclpwn, invoke-bruteforce, invoke-networkrelay, invoke-socksproxy,
       invoke-powershellwmi, 'invoke-jsrat*', invoke-cradlecrafter, invoke-dosfuscation, invoke-psimage, get-sqlinstancedomain, get-sqlserverlinkcrawl,
-      get-registryalwaysinstallelevated, get-regalwaysinstallelevated, 'get-modifiable*', get-wlan-keys, get-passhints, get-browserdata,
+      get-registryalwaysinstallelevated, get-regalwaysinstallelevated, 'get-modifiable*', get-wlan-keys, get-passhints,
       'get-remote*accounthash', get-remotecachedcredential, get-remotelsakey, get-domainforeigngroupmember, get-domaintrustmapping, get-usbkeystrokes,
       find-domainprocess, find-domainuserevent, find-domainlocalgroupmember, 'find-*localadminaccess', find-keepassconfig, find-allvulns,
-      add-persistence, add-regbackdoor, add-constraineddelegationbackdoor, set-dcshadowpermissions, set-domainobject, set-criticalprocess,
-      new-domainuser, mount-volumeshadowcopy, out-encodedcommand, out-compresseddll, 'out-obfuscated*', out-dnstxt, start-webcamrecorder,
+      add-persistence, add-regbackdoor, add-constraineddelegationbackdoor, set-dcshadowpermissions, set-criticalprocess,
+      out-encodedcommand, out-compresseddll, 'out-obfuscated*', out-dnstxt, start-webcamrecorder,
       start-captureserver, 'export-aadint*', 'invoke-aadint*', 'new-aadint*']
+  - Command|contains: ['[rubeus.program]::', '[seatbelt.program]::', '[sharphound.program]::', '[sharpup.program]::', '[certify.program]::']
   script:
   - {Tool: [import-module, powershell, invoke-webrequest, curl],
       Arguments|re: &scripts '(^|[\\/])(powerview|powerup(sql)?|powersploit|powermad|powercat|nishang|sharphound|privesccheck|mailsniper|winpwn|inveigh)\.ps[dm]?1$'}
   - Tool|re: *scripts
   - {Activity: file_write, Path|re: *scripts}
+  - {ToolKind: interpreter, Arguments|re: '(^|\\)(secretsdump|lazagne|ticketer|getst|gettgt|lookupsid|raisechild|goldenpac|nopac|sqlmap)\.py$'}
+  - {Tool: [invoke-webrequest, curl, wget, start-bitstransfer],
+      Arguments|re: '://.*/(mimikatz|rubeus|lazagne|sharphound|winpeas|seatbelt|nanodump|fscan)[\w.-]*\.(exe|zip|7z|bat)$'}
   file:
   - {Activity: file_write, Path|endswith: [\mimikatz.exe, \mimikatz.log, \rubeus.exe, \lazagne.exe, \sharphound.exe, \fgdump.exe, \fgexec.exe,
         \pwdump.exe, \cachedump.exe, \wce_ccache, \wce_krbtkts, .pwdump]}
   - {Activity: file_write, Path|endswith: [.exe, .dll, .ps1, .py, .zip, .7z],
       Path|re: '\\(invoke-)?(mimikatz|kekeo|rubeus|lazagne|safetykatz|sharp(hound|katz|dump|dpapi|view|ersist)|pwdump|gsecdump|nanodump|ppldump|secretsdump|crackmapexec|netexec|kerbrute|kerberoast|winpeas|printspoofer|(juicy|god|sweet|rogue|bad|efs)potato|krbrelay|petitpotam|inveigh|edrsilencer|powersploit)[\w.-]*$'}
+  # A Python tool that is packed as a program unpacks itself into _MEI.
   - {Activity: file_write, Path|contains: ['\_mei*\nxc\', '\_mei*\cme\', '\_mei*\impacket', '\_mei*\pypykatz', '\_mei*\lazagne', \.nxc\, \.cme\,
       \adrecon-report-, \fgdump-log, _certipy., \dumpsvc.exe, \dumpext.dll, \servpw.exe, \servpw64.exe, \pstgdump.exe]}
   workstation:
   - {EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER, kali]}
   - {EventID: 4776, Workstation: *clients}
   - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}
-  - {EventID: [4673, 4674, 4703, 4798, 4799], ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
+  - {EventID: [4673, 4674, 4703], ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
+  # EDRSilencer gives its filters this name.
   - {EventID: [5441, 5447], FilterName: Custom Outbound Filter}
+  - {EventID: 8004, WorkstationName: *clients}
+  - {EventID: 4741, TargetUserName|startswith: SAMTHEADMIN-}
   service: {Service: [krbscm, sliver, btobto, metsvc, uacbypassedservice]}
-  condition: named or function or script or file or workstation or service
+  # These events name a program, but yield no activity.
+  seen:
+  - {EventID: [3, 5, 7, 8, 17, 18, 22], Image|endswith: &files [\mimikatz.exe, \rubeus.exe, \kekeo.exe, \lazagne.exe, \sharphound.exe,
+        \seatbelt.exe, \safetykatz.exe, \sharpview.exe, \krbrelayup.exe, \juicypotato.exe, \fscan.exe]}
+  - {EventID: [4648, 4689], ProcessName|endswith: *files}
+  - {EventID: [4798, 4799], CallerProcessName|endswith: *files}
+  - {EventID: [5156, 5157], Application|endswith: *files}
+  - {EventID: [23, 26, 27, 29], TargetFilename|endswith: *files}
+  - {EventID: [8002, 8003, 8004], FilePath|endswith: *files}
+  - {EventID: 7, OriginalFileName: [mimilib.dll, mimispool.dll, powerkatz.dll]}
+  # Administrators give their own functions these names too, in script files.
+  typed: {Tool: [get-foresttrust, get-unquotedservice, set-domainuserpassword, set-domainobject, mount-volumeshadowcopy, copy-vss],
+      winlog.event_data.Path: null}
+  condition: named or function or script or file or workstation or service or seen or typed

@@ -48,6 +48,7 @@ description: Intruders copy a shell or a system tool to run it under another nam
 description_zh: 入侵者复制命令解释器或系统程序，以便改名运行，或让它加载同目录下的恶意 DLL。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1036.003]
 logsource: {product: windows, category: command}
 detection:

@@ -133,6 +133,7 @@ detection:
   - {Tool: clear-disk, Arguments|all: [-removedata, -confirm=$false]}
   - {Tool: dd, Arguments|contains: 'of=*physicaldrive'}
   - {CommandSource: process, Tool: [rd, rmdir, del], Arguments: -s, Arguments|re: '^[a-z]:\\(\*(\.\*)?)?$'}
+  # SDelete renames a file letter by letter before it deletes it.
   - {EventID: [4656, 4663], ObjectName|endswith: ZZZZ.ZZZ}
   - {EventID: [11, 23, 26], TargetFilename|endswith: ZZZZ.ZZZ}
   # Administrators zero the free space before they shrink a virtual disk.
@@ -206,3 +207,32 @@ detection:
   - {EventID: 22, QueryName|endswith: [pool.minexmr.com, pool.supportxmr.com, gulf.moneroocean.stream, pool.hashvault.pro, auto.c3pool.org,
       xmr.2miners.com, 'xmr-*.nanopool.org']}
   condition: miner
+---
+name: windows-base-extension-added
+title: A stray program wrote a document with a further extension
+level: informational
+logsource: {product: windows, category: file_write}
+detection:
+  written:
+    ProgramFolder: [shared, user_temp, windows_temp, downloads, desktop, received]
+    Path|contains: [.doc., .docx., .xls., .xlsx., .pptx., .pdf., .wps., .jpg., .txt., .zip.]
+    Path|re: '\.(docx?|xlsx?|pptx|pdf|wps|jpg|txt|zip)\.[^\\:]+$'
+  working_copy: {Path|endswith: [.tmp, .bak, .lnk, .part, download, .new, .pdf, .jpg, .png, .txt, .gz]}
+  condition: written and not working_copy
+---
+name: windows-files-renamed
+title: A stray program gave many documents a further extension
+title_zh: 可疑位置的程序给大量文档添加了扩展名
+description: A program from a temporary or personal folder wrote twenty such files within two minutes, as ransomware does while it encrypts.
+description_zh: 临时目录或个人目录中的程序在两分钟内写入了二十个此类文件，与勒索软件加密文件的行为一致。
+advice: Open one of the files. If it is unreadable, isolate the host at once without switching it off, and take the backups offline.
+advice_zh: 打开其中一个文件检查。如已无法读取，立即隔离主机（不要关机），并将备份离线保存。
+level: high
+proves: none
+tags: [attack.t1486]
+correlation:
+  type: value_count
+  rules: [windows-base-extension-added]
+  group-by: [Computer, Program]
+  timespan: 2m
+  condition: {field: Path, gte: 20}

@@ -113,7 +113,7 @@ detection:
   injected:
   - Command|contains: ' /injectrunning '
   - Command|re: 'cor_profiler_path ?=? ?[^ ]*\\(users|temp|programdata)\\'
-  app_v: {ParentImage|endswith: \AppVClient.exe}
+  app_v: {ParentImage|endswith: \AppVClient.exe, ParentFolder: protected}
   condition: injected and not app_v
 ---
 name: windows-quiet-program-connects

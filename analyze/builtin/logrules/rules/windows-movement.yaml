@@ -59,6 +59,7 @@ description: PsExec started a shell or a program as SYSTEM, its service was rena
 description_zh: PsExec 启动了命令行或以 SYSTEM 身份运行程序，或其服务被改名，或出现了攻击工具常用的同类程序。
 level: medium
 proves: remote_execution victim:suspicious
+routine: script
 tags: [attack.t1569.002, attack.t1021.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -71,6 +72,7 @@ detection:
   - PipeName|contains: &pipes [paexec, remcom_, csexecsvc, ahexec]
   - {ShareName|endswith: \IPC$, RelativeTargetName|contains: *pipes}
   - {Activity: file_write, Path|endswith: [\remcomsvc.exe, \csexecsvc.exe, \winexesvc.exe, '\windows\paexec-*.exe']}
+  - {EventID: 17, PipeName: \PSEXESVC, Image|contains: [\Users\, \Temp\]}
   # The service can be renamed, but its original name and the pipes of its console keep their form.
   psexec:
   - OriginalProgram: psexesvc
@@ -110,7 +112,7 @@ tags: [attack.t1021.002, attack.t1090.001]
 logsource: {product: windows, category: activity}
 detection:
   pipe:
-  - PipeName|re|i: &names '^\\?(msse-\d+-server|(msagent|status)_[0-9a-f]{2,4}|postex_(ssh_)?[0-9a-f]{4}|gruntsvc|(mypipe-[fh]|windows\.update\.manager|(ntsvcs|scerpc|wkssvc|spoolss)_?|dsernamepipe|searchtextharvester|win_svc|fullduplex_|msrpc_)[0-9a-f]{2,4}|mojo\.5688\.8052\.\d{17,18}[0-9a-f]{2}|demon_pipe|jaccdpqnvbrrxlaf|imposecost|imposingcost|(rogue|juicy|god|coerced)potato.*|coerced\\.*|meterpreter.*|isapi_(http|dg2?)|sdlrpc|lsassw|comnap|atctl|userpipe|iehelper|winsession|pcheap_reuse|svcctl_[a-z]+)$'
+  - PipeName|re|i: &names '^\\?(msse-\d+-server|(msagent|status)_[0-9a-f]{2,4}|postex_(ssh_)?[0-9a-f]{2,4}|thisispipe|winsock2\\catalogchangelistener-\w+-0,|gruntsvc|(mypipe-[fh]|windows\.update\.manager|(ntsvcs|scerpc|wkssvc|spoolss)_?|dsernamepipe|searchtextharvester|win_svc|fullduplex_|msrpc_)[0-9a-f]{2,4}|mojo\.5688\.8052\.\d{17,18}[0-9a-f]{2}|demon_pipe|jaccdpqnvbrrxlaf|imposecost|imposingcost|(rogue|juicy|god|coerced)potato.*|coerced\\.*|meterpreter.*|isapi_(http|dg2?)|sdlrpc|lsassw|comnap|atctl|userpipe|iehelper|winsession|pcheap_reuse|svcctl_[a-z]+)$'
   - {ShareName|endswith: \IPC$, RelativeTargetName|re|i: *names}
   condition: pipe
 ---
@@ -136,7 +138,8 @@ detection:
   - Path|contains: [\appdata\, wwwroot\, webapps\]
   - Path|endswith: [.aspx, .jsp]
   in_folder: {Path|contains: \}
-  deployment: [{SubjectUserName|endswith: $}, {Path|contains: [ccmsetup\, adminarsenal\, veeam, program files]}, {Share: admin$, Path: psexesvc.exe}]
+  deployment: [{SubjectUserName|endswith: $}, {Path|re: '^(windows\\)?(ccmsetup\\|adminarsenal\\|veeam)|^programdata\\veeam\\|^program files'},
+      {Share: admin$, Path: psexesvc.exe}]
   condition: written and (system_folder or not in_folder) and not deployment
 ---
 name: windows-program-copied-remotely
@@ -749,13 +752,15 @@ level: medium
 proves: none
 routine: setting
 tags: [attack.t1021.006, attack.t1021.001, attack.t1047, attack.t1078]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   powershell:
     Command|contains|all: [-asplaintext, ' -computername ', ' -credential ']
     Command|re: 'convertto-securestring (-string )?[^$ (-].{0,400}\b(enter-pssession|new-pssession|invoke-command) '
   desktop: {Tool: cmdkey, Arguments|all: ['termsrv/*', '-pass=?*']}
-  wmi: {Tool: wmic, Arguments|all: [-node, '-password=?*']}
+  wmi:
+  - {Tool: wmic, Arguments|all: [-node, '-password=?*']}
+  - {EventID: 4648, ProcessName|endswith: [\wmic.exe, \winrs.exe]}
   installed: {ParentImage|contains: ':\Program Files'}
   condition: (powershell or desktop or wmi) and not installed
 ---

@@ -158,7 +158,9 @@ detection:
     Key|endswith: [\image file execution options\\*\debugger, \image file execution options\\*\verifierdlls, \silentprocessexit\\*\monitorprocess,
       \windows error reporting\hangs\debugger, \reflectdebugger]
     Value|re: '[a-z]'
-  tool: {Value|re: '^"?(([a-z]:\\(program files|windows\\system32|tools)[^"&|]*|[d-z]:[^"&|]*)\\)?(vsjitdebugger|windbg|procexp|systeminformer|notepad(\+\+|2|3)|vrfcore\.dll)'}
+  tool:
+  - {Value|re: '^"?(([a-z]:\\(program files|windows\\system32|tools)[^"&|]*|[d-z]:[^"&|]*)\\)?(vsjitdebugger|windbg|procexp|systeminformer|notepad(\+\+|2|3)|vrfcore\.dll)'}
+  - {Key|contains: [\compattelrunner.exe\, \devicecensus.exe\], Value|re: '^(%windir%|%systemroot%|c:\\windows)\\system32\\taskkill(\.exe)?$'}
   condition: hijack and not tool
 ---
 name: windows-sticky-keys
@@ -208,7 +210,8 @@ detection:
     AccessList|contains: '%%4417'
     ProcessName|endswith: [\cmd.exe, \powershell.exe, \pwsh.exe, \xcopy.exe, \robocopy.exe, \explorer.exe, \dllhost.exe]
   shimmed: {EventID: [500, 505], ExePath|endswith: *programs, FixName: [CorrectFilePaths, RedirectEXE, InjectDll]}
-  condition: opened or shimmed
+  linked: {EventID: 4664, LinkName|endswith: *programs, FileName|endswith: [\cmd.exe, \powershell.exe]}
+  condition: opened or shimmed or linked
 ---
 name: windows-global-library
 title: A library was set to load into every program
@@ -242,7 +245,8 @@ detection:
   command: {Tool: sdbinst, Command|contains: .sdb}
   registered: {Key|contains: [\appcompatflags\custom\, \appcompatflags\installedsdb\\*\databasepath]}
   file: {Activity: file_write, Path|contains: \windows\apppatch\custom, Path|endswith: .sdb}
-  installer: [{ParentProgram: msiexec}, {Program: [msiexec, tiworker, setuphost], ProgramFolder: protected}, {Command|contains: [' -u ', ' /u ', \program files]}]
+  installer: [{ParentProgram: msiexec, ParentFolder: system}, {Program: [msiexec, tiworker, setuphost], ProgramFolder: protected},
+      {Command|contains: [' -u ', ' /u ', \program files]}]
   # The command line of sdbinst tells more than its writes do.
   own_write: {Program: sdbinst, Activity: [registry_write, file_write]}
   windows_program:
@@ -322,7 +326,7 @@ detection:
   standard: {Value|endswith: [\w32time.dll, \vmictimeprovider.dll, \vmwtimeprovider.dll, \rasadhlp.dll, 'autochk \*', binary data]}
   installer: {Program: [tiworker, poqexec, trustedinstaller, setuphost, msiexec, drvinst, compattelrunner], ProgramFolder: protected}
   # The spooler registers the monitors of printer drivers, which lie in System32 and so have no path.
-  printer: {Program: spoolsv, Value|re: '^[^\\]+$'}
+  printer: {Program: spoolsv, ProgramFolder: system, Value|re: '^[^\\]+$'}
   condition: extension and not standard and not installer and not printer
 ---
 name: windows-office-autostart

@@ -45,6 +45,7 @@ detection:
     - 'https?://[^ ,)]+\.(ps1|psm1|vbs|hta|bat|dll|scr|bin)\b'
     - '^.{0,120}webclient\)\.download(file|string|data)\(https?://'
   - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1], Command|re: 'https?://.* -o(utf\w*)? '}
+  - {Arguments|re: '^http://\S+\.exe$'}
   temporary: {Command|re: 'https?://.{0,200}(\\temp\\|env:te?mp|%te?mp%|appdata|\\public\\|programdata)'}
   data: {Command|re: 'https?://[^ ,)]+\.(zip|cab|msu|csv|xml|json|pdf)\b'}
   # The rule windows-installer-fetched reports these.
@@ -277,6 +278,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:

@@ -370,6 +370,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1548.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -396,7 +397,7 @@ detection:
     ParentImage|contains: [\Users\Public\, \Desktop\, \Downloads\, \Documents\, \AppData\Local\Temp\, \Windows\Tasks\, \PerfLogs\]
     Program: [cmd, powershell, pwsh, whoami, net, notepad, calc]
   system: [{User|endswith: \SYSTEM}, {IntegrityLevel: System}]
-  portable: {ParentProgram: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*']}
+  portable: {ParentProgram: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*'], ParentFolder: [downloads, desktop, user_temp]}
   condition: started and system and not portable
 ---
 name: windows-saved-password-starts-shell
@@ -408,6 +409,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1134.002, attack.t1078]
 logsource: {product: windows, category: command}
 detection:

@@ -153,7 +153,7 @@ detection:
   - Command|re: '^(\S*\\)?(rundll32|regsvr32|wscript|cscript|msbuild|installutil)( |$)'
   - Command|startswith: ['%temp%', '%appdata%', '%public%']
   - Command|re: '^\S+\.(bat|cmd|vbs|ps1)$'
-  - ImagePath|re: &bare '^[^\\%. ]+$'
+  - ImagePath|re: &bare '^[^\\%. ]+(\.exe)?$'
   - ServiceFileName|re: *bare
   - {Command|re: '^(\S*\\system32\\)?(net1?|reg|schtasks|certutil|bitsadmin|wmic|netsh|forfiles|pcalua) '}
   # Hardware tools unpack their drivers into temporary folders, and some office programs are installed for one user.
@@ -257,7 +257,7 @@ detection:
   - Image|contains: [\Users\Public\, \Desktop\, \Downloads\, \Windows\Tasks\, \ADMIN$\]
   installed: {Command|contains: \program files}
   # Portable remote control programs register themselves where they lie. The rule windows-remote-control reports them.
-  portable: {Program: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*']}
+  portable: {Program: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*'], ProgramFolder: [downloads, desktop, user_temp]}
   chained: {Command|re: '[&|;] |https?:| -enc'}
   condition: manager and started and (chained or not installed) and not portable
 ---
@@ -328,9 +328,13 @@ tags: [attack.t1562.001, attack.t1490]
 logsource: {product: windows, category: activity}
 detection:
   logged:
-    EventID: [4699, 4701]
+  - EventID: [4699, 4701]
     TaskName|contains: [\Windows\Windows Defender\, \Windows\BitLocker\, \Windows\WindowsBackup\, \Windows\SystemRestore\, \Windows\ExploitGuard\]
-  service: {SubjectUserSid: [S-1-5-18, S-1-5-19, S-1-5-20]}
+  - {Channel|contains: TaskScheduler, EventID: [141, 142], TaskName|contains: [\Windows\Windows Defender\, \Windows\SystemRestore\],
+      UserName|contains: \}
+  service:
+  - {SubjectUserSid: [S-1-5-18, S-1-5-19, S-1-5-20]}
+  - {UserName|endswith: [\SYSTEM, $, ' SERVICE']}
   task:
   - {Command|contains: [\windows\windows defender\, \windows\bitlocker\, \windows\windowsbackup\, \windows\exploitguard\]}
   - {Tool: schtasks, Arguments: '-tn=\*'}

@@ -53,7 +53,7 @@ detection:
   - ArgumentFolder: [shared, windows_temp]
   - {Arguments|re: '^https?://([\w.-]+\.)?(pastebin\.com|paste\.ee|transfer\.sh|anonfiles\.com|mega\.nz|discordapp\.com|catbox\.moe|temp\.sh|trycloudflare\.com)/'}
   - {Output|endswith: [.exe, .dll, .ps1, .vbs, .hta, .bat, .scr], OutputFolder: writable}
-  - {Output|re: '\\(programdata|appdata\\roaming)\\[^\\]+$'}
+  - {OutputFolder: [program_data, app_data], Arguments: [-k, --insecure]}
   - {Arguments|re: '^https?://(gist|raw)\.githubusercontent\.com/', OutputFolder: [user_temp, app_data], CommandSource: process}
   browser:
   - {Tools: [msedge, chrome], Command|contains|all: [--headless, --dump-dom, '://'], ParentKind: [shell, script_host]}
@@ -92,7 +92,10 @@ detection:
   - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 16403, LocalName|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \Programs\Startup\]}
   - Command|re: 'start-bitstransfer .{0,200}(-notifycmdline |\\users\\public\\)'
   - {Tool: start-bitstransfer, CommandSource: process, ArgumentFolder: [user_temp, windows_temp, app_data, program_data]}
-  configuration_manager: {url|contains: [SMS_DP_, /SMS_MP/]}
+  - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 16403, RemoteName|endswith: [.ps1, .vbs, .hta, .bat, .scr, .sct]}
+  configuration_manager:
+  - {url|contains: [SMS_DP_, /SMS_MP/]}
+  - {RemoteName|contains: [SMS_DP_, /SMS_MP/]}
   condition: command or (job and not configuration_manager)
 ---
 name: windows-certutil-decode
@@ -293,6 +296,7 @@ description: Code that arrives as source and is compiled on the machine gets pas
 description_zh: 恶意代码以源码形式投递并在本机编译，可躲过针对可执行文件的扫描。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1027.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -442,7 +446,7 @@ detection:
   - {Tool: xwizard, Arguments: runwizard, ParentKind: [shell, script_host, office]}
   - {Tool: verclsid, Arguments: -c, ParentKind: [shell, script_host]}
   - {Tool: msiexec, Arguments|startswith: 'transforms=http'}
-  - {Tool: explorer, Command|re: '/root,\S*\\(users\\public|temp|system32)\\', Arguments|endswith: .exe}
+  - {Tool: explorer, Command|re: '[-/]root,\S*\\(users\\public|temp|system32)\\', Arguments|endswith: .exe}
   shadow: {Command|startswith: 'vshadow ', Command|contains: ' -exec='}
   assistant: {Command|startswith: 'pcalua *-a '}
   from_desktop: {ParentProgram: [explorer, svchost]}
