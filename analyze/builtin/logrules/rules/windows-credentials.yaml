@@ -638,7 +638,6 @@ detection:
   - {Tool: [dir, where, findstr, get-childitem], Arguments: [-s, -r, -recurse], Arguments|re: '\*\.(pfx|p12|ppk|pem)$'}
   - {Tool: [type, get-content, copy, xcopy, robocopy, copy-item], Arguments|re: '\\\.ssh\\id_(rsa|ed25519|ecdsa)$'}
   - {Tool: [findstr, find], SearchPattern|re: '^\W*\.(key|pfx|p12|ppk)$|private key'}
-  - {EventID: 1007, Channel|contains: CertificateServicesClient-Lifecycle, ProcessName|contains: [powershell, pwsh, certutil, rundll32, mimikatz]}
   - {Activity: file_write, Path|endswith: [.pfx, .pvk], Path|contains: [\local_machine_, \current_user_, _exchange_capi_, \cert_system_store_]}
   condition: command
 ---

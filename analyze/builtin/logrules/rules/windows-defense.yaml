@@ -318,7 +318,6 @@ detection:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
   - {Provider_Name|contains: Firewall, EventID: [2033, 2059], ModifyingApplication|endswith: [\netsh.exe, \powershell.exe]}
-  - {EventID: 5157, Application|endswith: [\mssense.exe, \senseir.exe, \csfalconservice.exe, \sentinelagent.exe]}
   added: {Provider_Name|contains: Firewall, EventID: [2004, 2071, 2097]}
   inbound: {Direction: 1, Action: 3}
   any_traffic: {ApplicationPath: null, ServiceName: null, LocalPorts: [null, '\*'], Protocol: [6, 17, 256], RemoteAddresses: '\*'}
@@ -705,12 +704,8 @@ detection:
   # These are a monitored pattern, a broken RPC message, a valid account that may not use Remote Desktop, and a flood.
   audited:
   - {Channel: Security, EventID: [4618, 4816, 4825, 5148]}
-  # IPsec has dropped a replayed packet.
-  - {Channel: Security, EventID: [4961, 4962]}
   library:
   - {Provider_Name: Microsoft-Windows-DHCP-Server, EventID: [1031, 1032, 1034]}
-  # A revoked driver or program was presented.
-  - {Channel|contains: CodeIntegrity, EventID: [3021, 3023, 3032, 3036]}
   antivirus:
   - {Channel: Application, Provider_Name|contains: [Symantec, McLogEvent, Sophos, ESET, Kaspersky, Trend Micro, Malwarebytes],
         Data|contains: [Trojan., Trojan/, Troj/, Backdoor., HackTool, Mimikatz, Meterpreter, Webshell, Ransom.]}

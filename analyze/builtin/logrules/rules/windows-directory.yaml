@@ -455,7 +455,7 @@ detection:
   - {Key|endswith: \dns\parameters\enableglobalqueryblocklist, Value: '0'}
   - Command|contains: [/enableglobalqueryblocklist 0, set-dnsserverglobalqueryblocklist -, new-adidnsnode -, invoke-dnsupdate -]
   # The name carries marshalled target information, which redirects Kerberos.
-  - {EventID: [22, 3008], QueryName|contains: 1UWhRCAAAAA}
+  - {EventID: 22, QueryName|contains: 1UWhRCAAAAA}
   - {Arguments|contains: 1uwhrcaaaaa}
   - {Tool: [dnscmd, 'add-dnsserverresourcerecord*'], Arguments: [wpad, '-name=\*'], Command|contains: add}
   condition: made

@@ -256,7 +256,7 @@ detection:
       '-noexit -command [console]::outputencoding=[text.utf8encoding]::utf8', 'if([intptr]::size -eq 4){$b=']
   - Command|contains|all: ['/q /c chcp ', ' 1> ', '.txt 2>&1']
   # Cobalt Strike's DNS stager asks for these names first.
-  - {EventID: [22, 3008], QueryName|startswith: [aaa.stage., baa.stage.]}
+  - {EventID: 22, QueryName|startswith: [aaa.stage., baa.stage.]}
   condition: marks
 ---
 name: windows-attachment-is-code
@@ -464,7 +464,7 @@ detection:
       do-exfiltration, install-ssp, install-servicebinary, write-servicebinary, write-useraddmsi, find-pathdllhijack, find-processdllhijack,
       find-gpolocation, find-gpocomputeradmin, find-avsignature, find-interestingfile, get-serviceunquoted,
       get-netforesttrust, get-domainforeignuser, set-macattribute, set-masterbootrecord, enable-duplicatetoken,
-      new-elevatedpersistenceoption, new-userpersistenceoption, 'invoke-sharp?ersist', invoke-sharpdump, invoke-sharpwsus,
+      new-elevatedpersistenceoption, new-userpersistenceoption, 'invoke-sharp?ersist', 'invoke-sharp*dump', invoke-sharpwsus,
       invoke-sharpsploit, invoke-whisker, invoke-snaffler, invoke-grouper2, invoke-ppldump, invoke-powerdpapi, invoke-powerextract,
       invoke-tokenduplication, invoke-envbypass, invoke-sdcltbypass, invoke-psuacme, invoke-amsibypass, invoke-winenum, invoke-hostrecon,
       invoke-egresscheck, invoke-postexfil, invoke-paranoia, invoke-eventhunter, invoke-reverttoself, invoke-downgradeaccount,
@@ -497,21 +497,17 @@ detection:
   - {EventID: [4624, 4625], WorkstationName: &clients [mimikatz, RULER, kali]}
   - {EventID: 4776, Workstation: *clients}
   - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}
-  - {EventID: [4673, 4674, 4703], ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
-  # EDRSilencer gives its filters this name.
-  - {EventID: [5441, 5447], FilterName: Custom Outbound Filter}
-  - {EventID: 8004, WorkstationName: *clients}
+  - {EventID: 4703, ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
   - {EventID: 4741, TargetUserName|startswith: SAMTHEADMIN-}
   service: {Service: [krbscm, sliver, btobto, metsvc, uacbypassedservice]}
   # These events name a program, but yield no activity.
   seen:
-  - {EventID: [3, 5, 7, 8, 17, 18, 22], Image|endswith: &files [\mimikatz.exe, \rubeus.exe, \kekeo.exe, \lazagne.exe, \sharphound.exe,
+  - {EventID: [3, 7, 8, 17, 18, 22], Image|endswith: &files [\mimikatz.exe, \rubeus.exe, \kekeo.exe, \lazagne.exe, \sharphound.exe,
         \seatbelt.exe, \safetykatz.exe, \sharpview.exe, \krbrelayup.exe, \juicypotato.exe, \fscan.exe]}
-  - {EventID: [4648, 4689], ProcessName|endswith: *files}
+  - {EventID: 4648, ProcessName|endswith: *files}
   - {EventID: [4798, 4799], CallerProcessName|endswith: *files}
-  - {EventID: [5156, 5157], Application|endswith: *files}
-  - {EventID: [23, 26, 27, 29], TargetFilename|endswith: *files}
-  - {EventID: [8002, 8003, 8004], FilePath|endswith: *files}
+  - {EventID: 5156, Application|endswith: *files}
+  - {EventID: [23, 26], TargetFilename|endswith: *files}
   - {EventID: 7, OriginalFileName: [mimilib.dll, mimispool.dll, powerkatz.dll]}
   # Administrators give their own functions these names too, in script files.
   typed: {Tool: [get-foresttrust, get-unquotedservice, set-domainuserpassword, set-domainobject, mount-volumeshadowcopy, copy-vss],

@@ -214,7 +214,7 @@ detection:
   - {Command|re: '\bnet1? share \S+=c:(\\(windows|users)?)?( |$)'}
   - {Tool: new-smbshare, Arguments: ['-path=c:', '-path=c:\', '-path=c:\windows']}
   - {Key|contains: \lanmanserver\shares\, Value|re: 'path=c:\\(windows)?(\s|\\0|$)'}
-  - {EventID: [5142, 5143], ShareName|endswith: \print$, ShareLocalPath|contains: [\Users\, \Temp]}
+  - {EventID: 5142, ShareName|endswith: \print$, ShareLocalPath|contains: [\Users\, \Temp]}
   condition: (added and not built_in) or command
 ---
 name: windows-remote-startup-file

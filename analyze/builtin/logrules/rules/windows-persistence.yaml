@@ -210,8 +210,7 @@ detection:
     AccessList|contains: '%%4417'
     ProcessName|endswith: [\cmd.exe, \powershell.exe, \pwsh.exe, \xcopy.exe, \robocopy.exe, \explorer.exe, \dllhost.exe]
   shimmed: {EventID: [500, 505], ExePath|endswith: *programs, FixName: [CorrectFilePaths, RedirectEXE, InjectDll]}
-  linked: {EventID: 4664, LinkName|endswith: *programs, FileName|endswith: [\cmd.exe, \powershell.exe]}
-  condition: opened or shimmed or linked
+  condition: opened or shimmed
 ---
 name: windows-global-library
 title: A library was set to load into every program

@@ -175,7 +175,7 @@ logsource: {product: windows, category: activity}
 detection:
   # Sysmon gives the account's name in the language of the host, but the session's number is always the same.
   system: [{User|endswith: \SYSTEM}, {LogonId: '0x3e7'}]
-  shell: {Activity: process_creation, Command: [cmd, powershell, pwsh, whoami, whoami /all, whoami /priv, whoami /groups, cmd /k, cmd /c whoami*,
+  shell: {Activity: process_creation, Command: [cmd, powershell, pwsh, whoami, whoami /all, whoami /priv, whoami /groups, cmd /k,
       powershell_ise]}
   agent: {ParentImage|contains: ':\Program Files'}
   condition: system and shell and not agent

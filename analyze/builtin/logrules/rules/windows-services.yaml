@@ -153,7 +153,7 @@ detection:
   - Command|re: '^(\S*\\)?(rundll32|regsvr32|wscript|cscript|msbuild|installutil)( |$)'
   - Command|startswith: ['%temp%', '%appdata%', '%public%']
   - Command|re: '^\S+\.(bat|cmd|vbs|ps1)$'
-  - ImagePath|re: &bare '^[^\\%. ]+(\.exe)?$'
+  - ImagePath|re: &bare '^[^\\%. ]+$'
   - ServiceFileName|re: *bare
   - {Command|re: '^(\S*\\system32\\)?(net1?|reg|schtasks|certutil|bitsadmin|wmic|netsh|forfiles|pcalua) '}
   # Hardware tools unpack their drivers into temporary folders, and some office programs are installed for one user.

@@ -37,6 +37,9 @@ var (
 		"Microsoft-Windows-FilterManager": "System", "Service Control Manager": "System",
 		"Microsoft-Windows-Audit-CVE": "Application", "Audit-CVE": "Application",
 		"NETLOGON": "System", "Microsoft-Windows-DHCP-Server": "System",
+		"Microsoft-Windows-Kernel-General": "System", "Microsoft Antimalware": "System",
+		"Symantec": "Application", "McLogEvent": "Application", "Sophos": "Application", "ESET": "Application",
+		"Kaspersky": "Application", "Trend Micro": "Application", "Malwarebytes": "Application",
 		"Microsoft-Windows-Program-Compatibility-Assistant": "Program-Compatibility-Assistant",
 	}
 	// These are the events outside the Security log that a rule names by their ID alone.
@@ -48,6 +51,7 @@ var (
 		1006: "Defender", 1008: "Defender", 1015: "Defender", 1116: "Defender", 1118: "Defender", 1119: "Defender",
 		1121: "Defender", 5001: "Defender", 5007: "Defender", 5013: "Defender",
 		1007: "Defender", 1117: "Defender", 1126: "Defender", 1127: "Defender", 5010: "Defender", 5012: "Defender",
+		1122: "Defender", 1123: "Defender", 4100: "Windows-PowerShell/",
 		229: "Application", 15121: "Application", 15153: "Application", 15281: "Application",
 		1149: "RemoteConnectionManager", 7045: "System", 15457: "Application", 18470: "Application", 33205: "Application",
 	}
