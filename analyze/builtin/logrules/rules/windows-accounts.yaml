@@ -11,14 +11,15 @@ routine: script
 tags: [attack.t1098]
 logsource: {product: windows, category: activity}
 detection:
-  joined: {EventID: [4728, 4732, 4756], TargetSid: [S-1-5-32-544, 'S-1-5-21-*-512', 'S-1-5-21-*-518', 'S-1-5-21-*-519']}
-  domain_join: {MemberSid|endswith: '-512'}
+  joined: {EventID: [4728, 4732, 4756], TargetSid: [S-1-5-32-544, 'S-1-5-21-*-512', 'S-1-5-21-*-518', 'S-1-5-21-*-519', BUILTIN\Administrators,
+      '*\Domain Admins', '*\Enterprise Admins', '*\Schema Admins']}
+  domain_join: {MemberSid|endswith: ['-512', \Domain Admins]}
   # Windows setup adds the first accounts while the machine has a generated name and is in no domain.
   setup: {SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null], MemberSid|endswith: ['-1000', '-1001']}
   # Group policy adds groups of the domain as SYSTEM. Their RIDs begin at 1100, above those of a machine's few accounts.
   policy: {EventID: 4732, TargetSid: S-1-5-32-544, SubjectUserSid: S-1-5-18, MemberSid|re: '-(1[1-9]\d\d|[2-9]\d{3}|\d{5,})$'}
   command:
-  - {Tool: net, Arguments|all: [localgroup, administrators, '-ad*']}
+  - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: [administrators, administratoren, administrateurs, administradores]}
   - {Tool: add-localgroupmember, Arguments: [administrators, s-1-5-32-544]}
   - Command|re: 'winnt://.{0,60}/administrators,group.{0,80}\.(add\(|invoke\(add)'
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
@@ -157,7 +158,9 @@ detection:
   setup: {SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001']}
   shipped:
   - TargetSid|endswith: ['-500', '-501', '-502', '-503', '-504']
-  - TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*, 'MSSQLSERVER??', __vmware_user__]
+  - SubjectUserSid: S-1-5-18
+    TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*,
+      'MSSQLSERVER??', __vmware_user__]
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
   new_machine: {SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001', '-1002'],
       EventRecordID|re: '^([1-9]\d\d?|[12]\d{3})$'}
@@ -265,14 +268,14 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1484, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
   changed:
   - EventID: [4713, 4739]
   - {EventID: 5136, ObjectClass: domainDNS, AttributeLDAPDisplayName: [lockoutThreshold, minPwdLength, pwdProperties], OperationType: '%%14674'}
-  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $}]
+  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $, SubjectUserSid: null}]
   logoff: {DomainPolicyChanged: Logoff Policy}
   stricter: [{MinPasswordLength|gte: 8}, {LockoutThreshold|gte: 1, LockoutThreshold|lte: 10}]
   weaker: [{MinPasswordLength|lt: 8}, {LockoutThreshold: 0}, {PasswordProperties: [0, 16, 17]}]
@@ -295,7 +298,7 @@ detection:
   granted:
   - {EventID: 4717, AccessGranted: [SeRemoteInteractiveLogonRight, SeNetworkLogonRight]}
   - {EventID: 4718, AccessRemoved|startswith: SeDeny}
-  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $}]
+  group_policy: [{SubjectUserSid: S-1-5-18}, {SubjectUserName|endswith: $, SubjectUserSid: null}]
   # Sharing a printer or a folder enables the guest, and Windows then adjusts its rights.
   guest: {TargetSid|endswith: '-501'}
   condition: granted and not group_policy and not guest

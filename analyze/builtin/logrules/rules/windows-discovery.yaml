@@ -43,13 +43,22 @@ detection:
   - Command|contains: [' -sc trustdmp', ' -sc dclist', ' -sc admincountdmp', ' -sc computers_pwdnotreqd', ' -f objectcategory=', ' -f (objectcategory=']
   - {Tool|startswith: adfind}
   - {Command|re: '\bget-(net|domain)(ou|site|subnet|fileserver|dfsshare|gpolocalgroup)( -|$| ?\|)', CommandSource: process}
+  - {Arguments|re: '^-sc=(u:|c:|g:|adinfo|dcmodes|domainlist|gpodmp|oudmp|exchaddresses|computers_active)'}
+  - {Arguments|all: [-default, -s=base], Arguments|contains: [lockout, pwd]}
+  - {Arguments: [--bhdump, --certdump, --zipfilename, --nosavecache]}
+  - {Tool: [get-netgpogroup, get-domainpolicydata, get-domainfileserver, get-domaindfsshare, get-domaingpolocalgroup,
+      get-netou, get-netrdpsession, get-netlocalgroupmember, get-netfileserver]}
   program:
   - Program: &tools [sharphound, adfind, sharpview, rusthound, soaphound, snaffler, adrecon]
   - OriginalProgram: *tools
+  - Tool: *tools
   output:
   - Path|endswith: _bloodhound.zip
   - Path|re: '\\\d{14}_computers\.json$'
-  condition: command or program or output
+  - {Path|endswith: .json, Path|re: '\\\d{14}_(gpos|ous|containers)\.json$'}
+  # Administrators give their own functions these names too, in script files.
+  typed: {Tool: [get-domainou, get-forestdomain, get-forestglobalcatalog], winlog.event_data.Path: null}
+  condition: command or program or output or typed
 ---
 name: windows-weak-account-search
 title: The directory was searched for accounts that are easy to attack
@@ -71,6 +80,7 @@ detection:
   - {Tool: setspn, Arguments: -q, Arguments|contains: '\*'}
   - Command|re: ' -filter .{0,60}\b(serviceprincipalnames? -(ne|like)|(doesnotrequirepreauth|trustedfordelegation|trustedtoauthfordelegation|admincount) -eq)'
   - Command|re: 'useraccountcontrol -band (4194304|524288|16777216)|\$_\.(doesnotrequirepreauth|trustedfordelegation)'
+  - {Tool: get-aduser, Arguments|all: ['-filter=\*', -properties=serviceprincipalname]}
   condition: filter or command
 ---
 name: windows-directory-exported
@@ -139,6 +149,8 @@ detection:
   - Command|re: 'wmic (useraccount|group) '
   - Command|contains: [dsquery user, dsquery group, dsquery computer, 'get-aduser -filter \*', 'get-adgroup -filter \*', 'get-adcomputer -filter \*',
       get-localgroupmember -, get-localgroupmember administrators, cmdkey /list]
+  - {Tool: [get-localuser, get-localgroup], CommandSource: process}
+  - {Tool: [get-wmiobject, get-ciminstance], Arguments: [win32_useraccount, win32_group], CommandSource: process}
   # Agents check the baseline every day, and net1 repeats the command of net.
   routine: [{ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}, {ParentImage|endswith: ':\Windows\System32\net.exe'}]
   condition: listed and not routine
@@ -234,8 +246,9 @@ advice: Ask whether the scan was approved. If not, isolate the machine, and look
 advice_zh: 核实扫描是否经过批准。如没有，隔离主机，并排查它随后连接了哪些主机。
 level: medium
 proves: intrusion victim:suspicious
+routine: script
 tags: [attack.t1018, attack.t1046]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   scan:
   - {Tool|startswith: [fscan, kscan, ladon, nbtscan, masscan, netspy, crackmapexec, netexec], CommandSource: process}
@@ -249,6 +262,10 @@ detection:
   - {Command|contains: tcpclient, Command|re: '\b\d{1,4}\.\.\d{3,5}\)? ?(\||\{).{0,160}tcpclient'}
   - {CommandSource: process, Arguments: [-ss, -st, -sv, -sn, -pn, '-p=*,*'], Arguments|re: '^\d+\.\d+\.\d+\.\d+/(16|24)$'}
   - {Tool: [nmap, zenmap, naabu, rustscan, nimscan, gogo], CommandSource: process, Arguments|re: '^\d+\.\d+\.\d+\.[\d*]'}
+  - {Activity: process_creation, OriginalProgram: [advanced_ip_scanner, advanced_port_scanner, netscan, nbtscan, ladon, 'kportscan*']}
+  - {Activity: file_write, Path|contains: [\temp\advanced ip scanner, \temp\advanced port scanner]}
+  - {Tool: pingcastle, Arguments: --scanner}
+  - {Tool: [fscan, fscan64, kscan, ladon, masscan]}
   condition: scan
 ---
 name: windows-base-discovery-command
@@ -348,7 +365,8 @@ detection:
   - {Tool: net, Arguments|startswith: -do, Command|re: '^net1?( /\S+)* (users?|groups?|view)( /\S+)*$'}
   - Command|re: 'dsquery (user|group|computer|server|subnet|ou)( domainroot| forestroot)?( -limit 0| -name \*)*( ?>|$)'
   - Command|re: '\\directory\\ldap .{0,40}\bds_(user|group|computer)\b'
-  - Command|re: 'adsisearcher\] ?\(?object(category|class)=(user|person|group|computer|organizationalunit)\){1,2}\.findall\('
+  - Command|re: 'adsisearcher\] ?[(&]*object(category|class)=(user|person|group|computer|organizationalunit)\){1,3}\.findall\('
+  - {Tool: [get-wmiobject, get-ciminstance], Arguments: [ds_user, ds_group, ds_computer]}
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   agent: {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
   condition: listed and not repeated_by_net1 and not agent
@@ -363,9 +381,14 @@ detection:
     Command|re: '^net ((users?|share|sessions?|accounts|config \w+)|(localgroup|groups?|view)( [^/]+)?)( /do\w*| /all)?$'
   - {Program: whoami, Command|contains: [/all, /priv]}
   - {Program: wmic, Command|contains: [' useraccount', ' group ', ' ntdomain', ' share ']}
+  - {Program: [powershell, pwsh], Tools: [get-localuser, get-localgroup, get-localgroupmember, get-aduser, get-adgroup, get-adcomputer, get-smbshare,
+      get-addefaultdomainpasswordpolicy]}
+  - {Program: dsquery}
+  - {Program: cmdkey, Arguments: -list}
   agent: {ParentImage|contains: ':\Program Files'}
   system: {User|endswith: \SYSTEM}
-  condition: listed and not (agent and system)
+  scripted: {fengsui.process.run_by: site_script}
+  condition: listed and not (agent and system) and not scripted
 ---
 name: windows-account-survey
 title: Accounts, groups and shares were listed one after another

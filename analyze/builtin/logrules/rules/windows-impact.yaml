@@ -50,6 +50,9 @@ detection:
   - {Tool: bcdedit, Arguments: [-delete, -import]}
   - {Tool: [del, remove-item, rd, rmdir], Arguments|contains: [\system volume information, \windowsimagebackup]}
   - {Key|endswith: [\services\vss\start, \services\wbengine\start], Value: '4'}
+  - {Tool: [remove-wbbackupset, remove-wbcatalog]}
+  - {Tool: [wmic, invoke-cimmethod, invoke-wmimethod], Arguments|all: [systemrestore, disable]}
+  - {Tool: schtasks, Arguments|all: ['*\systemrestore\sr', -delete]}
   routine:
   - Arguments: [-oldest, -deleteoldest, -keepversions, -maxsize=unbounded]
   - ProgramPath|endswith: ':\windows\system32\svchost.exe'
@@ -124,13 +127,18 @@ logsource: {product: windows, category: activity}
 detection:
   wiped:
   - {Tool: cipher, Arguments: -w}
-  - {Tool: sdelete, Arguments: [-s, -z, -c, -r, -p, -accepteula]}
+  - {Tool: sdelete, Arguments: [-s, -r, -p, -accepteula]}
   - {Tool: fsutil, Arguments: setzerodata}
   - {Tool: format, Arguments|all: ['?:', -y]}
   - {Tool: clear-disk, Arguments|all: [-removedata, -confirm=$false]}
   - {Tool: dd, Arguments|contains: 'of=*physicaldrive'}
   - {CommandSource: process, Tool: [rd, rmdir, del], Arguments: -s, Arguments|re: '^[a-z]:\\(\*(\.\*)?)?$'}
-  condition: wiped
+  # SDelete renames a file letter by letter before it deletes it.
+  - {EventID: [4656, 4663], ObjectName|endswith: ZZZZ.ZZZ}
+  - {EventID: [11, 23, 26], TargetFilename|endswith: ZZZZ.ZZZ}
+  # Administrators zero the free space before they shrink a virtual disk.
+  free_space: {Tool: sdelete, Arguments: [-z, -c]}
+  condition: wiped and not free_space
 ---
 name: windows-step-ransom-note
 title: A file with the name of a ransom note was written
@@ -189,10 +197,42 @@ advice_zh: 核实是否为管理员的计划内操作。如不是，隔离主机
 level: high
 proves: mining victim:conclusive
 tags: [attack.t1496]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   miner:
   - Arguments|startswith: ['-o=stratum', '--url=stratum', '--pool=stratum', '-pool=stratum', '-p=stratum', --donate-level, --randomx-,
       --coin=monero, -a=rx/, --algo=rx/, -a=cryptonight, --algo=cryptonight]
   - Tool: [xmrig, xmr-stak, minerd, nbminer, lolminer, phoenixminer]
+  - {Activity: process_creation, OriginalProgram: xmrig}
+  - {EventID: 22, QueryName|endswith: [pool.minexmr.com, pool.supportxmr.com, gulf.moneroocean.stream, pool.hashvault.pro, auto.c3pool.org,
+      xmr.2miners.com, 'xmr-*.nanopool.org']}
   condition: miner
+---
+name: windows-base-extension-added
+title: A stray program wrote a document with a further extension
+level: informational
+logsource: {product: windows, category: file_write}
+detection:
+  written:
+    ProgramFolder: [shared, user_temp, windows_temp, downloads, desktop, received]
+    Path|contains: [.doc., .docx., .xls., .xlsx., .pptx., .pdf., .wps., .jpg., .txt., .zip.]
+    Path|re: '\.(docx?|xlsx?|pptx|pdf|wps|jpg|txt|zip)\.[^\\:]+$'
+  working_copy: {Path|endswith: [.tmp, .bak, .lnk, .part, download, .new, .pdf, .jpg, .png, .txt, .gz]}
+  condition: written and not working_copy
+---
+name: windows-files-renamed
+title: A stray program gave many documents a further extension
+title_zh: 可疑位置的程序给大量文档添加了扩展名
+description: A program from a temporary or personal folder wrote twenty such files within two minutes, as ransomware does while it encrypts.
+description_zh: 临时目录或个人目录中的程序在两分钟内写入了二十个此类文件，与勒索软件加密文件的行为一致。
+advice: Open one of the files. If it is unreadable, isolate the host at once without switching it off, and take the backups offline.
+advice_zh: 打开其中一个文件检查。如已无法读取，立即隔离主机（不要关机），并将备份离线保存。
+level: high
+proves: none
+tags: [attack.t1486]
+correlation:
+  type: value_count
+  rules: [windows-base-extension-added]
+  group-by: [Computer, Program]
+  timespan: 2m
+  condition: {field: Path, gte: 20}

@@ -57,8 +57,10 @@ tags: [attack.t1055, attack.t1134.001]
 logsource: {product: windows, category: process_open}
 detection:
   opened:
-    Access: [write, thread, all]
+  - Access: [write, thread, all]
     TargetProgram: [winlogon, services, wininit, csrss, smss, svchost, spoolsv, explorer, dllhost, taskhost, taskhostw, runtimebroker]
+  - {Access: duplicate, TargetProgram: winlogon}
+  - {Access: [write, thread, all], TargetProgram: [sysmon, sysmon64, msmpeng, mssense], ProgramFolder: writable}
   source:
   - Program: [powershell, wscript, cscript, mshta, rundll32, regsvr32, msbuild, installutil, winword, excel]
   - ProgramPath|contains: [\users\public\, \desktop\, \windows\tasks\, \perflogs\]
@@ -111,7 +113,7 @@ detection:
   injected:
   - Command|contains: ' /injectrunning '
   - Command|re: 'cor_profiler_path ?=? ?[^ ]*\\(users|temp|programdata)\\'
-  app_v: {ParentImage|endswith: \AppVClient.exe}
+  app_v: {ParentImage|endswith: \AppVClient.exe, ParentFolder: protected}
   condition: injected and not app_v
 ---
 name: windows-quiet-program-connects

@@ -24,6 +24,7 @@ detection:
     - '(::load|scriptblock\]::create)\(.{0,80}(download(string|data)|invoke-(webrequest|restmethod))'
   - Command|re: '(downloadstring\(|\.load\(http).{0,200}\b(iex|invoke-expression)( ?\(?\$| ?[;}]|$)'
   - {Command|re: '\b(iex|invoke-expression) ?\(.{0,20}nslookup '}
+  - {Command|re: '\.(invokescript|newscriptblock|addscript)\(.{0,80}(downloadstring|invoke-(webrequest|restmethod))'}
   condition: fetch and run
 ---
 name: windows-powershell-fetches-program
@@ -43,6 +44,8 @@ detection:
   - Command|re:
     - 'https?://[^ ,)]+\.(ps1|psm1|vbs|hta|bat|dll|scr|bin)\b'
     - '^.{0,120}webclient\)\.download(file|string|data)\(https?://'
+  - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1], Command|re: 'https?://.* -o(utf\w*)? '}
+  - {Arguments|re: '^http://\S+\.exe$'}
   temporary: {Command|re: 'https?://.{0,200}(\\temp\\|env:te?mp|%te?mp%|appdata|\\public\\|programdata)'}
   data: {Command|re: 'https?://[^ ,)]+\.(zip|cab|msu|csv|xml|json|pdf)\b'}
   # The rule windows-installer-fetched reports these.
@@ -95,7 +98,10 @@ detection:
     Command|contains: ['&(iex)', '& (iex)', '.(iex)', '. (iex)', '(invoke-expression)', '$shellid[1]', '$pshome[', '$env:comspec[', '$env:public[',
       'mdr\*).name[', '$verbosepreference.tostring()[']
   # These are DownloadString and New-Object written backwards, and variables that are named by punctuation.
-  unreadable: {Command|contains: [gnirtsdaolnwod, tcejbo-wen, '=+$();', '= +$()', '}=++${', '} = ++ ${']}
+  unreadable:
+  - {Command|contains: [gnirtsdaolnwod, tcejbo-wen, '=+$();', '= +$()', '}=++${', '} = ++ ${']}
+  - {Tool: get-clipboard, PipedTo: invoke-expression}
+  - {Command|contains: [noisserpxe-ekovni, tneilcbew.ten, gnirts46esabmorf, llehsrewop]}
   # Ordinary scripts also format texts and name characters, so one such disguise counts only where the result is run.
   mixed:
   - Disguises|all: [backtick, format]
@@ -272,6 +278,7 @@ advice: Check the program, its signature and the process that started it. If nob
 advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说明来源，隔离主机并留存文件以供分析。
 level: medium
 proves: none
+routine: script
 tags: [attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:
@@ -282,9 +289,12 @@ detection:
       script_host]}
   - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1],
       Command|re: 'start-process \S*(env:(te?mp|appdata|public)|\\temp\\|\\users\\public\\)'}
+  - {Tool: powershell, Arguments|startswith: [-windowstyle=h, -windowstyle=1], Arguments|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+\.ps1$'}
+  - {Command|contains: 'assembly]::', Command|re: '::(unsafe)?load(file|from)\(\S*\\(users\\public|windows\\tasks|perflogs)\\'}
   data:
   - {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
   - {Tool: [type, get-content], Arguments|endswith: .ps1, PipedTo: powershell}
+  - {Tool: get-content, PipedTo: invoke-expression, CommandSource: process, ArgumentFolder: writable}
   condition: folder or data
 ---
 name: windows-installer-fetched
