@@ -29,6 +29,7 @@ type process struct {
 
 	hasExit, isOnDesktop bool
 	hasAssignedAccount   bool // see assignsAccount
+	hasForeignCode       bool // see noteLoadedImage
 	hasPipeInLine        bool
 
 	// serial tells the processes apart that have had one ID.
@@ -169,6 +170,13 @@ func (s *shard) startProcess(r *record, sess *session, e *event.Event) *process 
 	}
 	s.inherit(r, p, parent, sess)
 	p.runner = findRunner(r, p, parent)
+	if isSame && r.isWindows {
+		// A second log reports the start.
+		p.hasForeignCode = previous.hasForeignCode
+		if previous.runner == signedRunner && previous.hasStart {
+			p.runner = signedRunner
+		}
+	}
 	// A Linux process that runs a new program keeps its ID.
 	if isSame && !r.isWindows && previous.executable != "" && previous.executable != p.executable {
 		launcher = previous

@@ -25,6 +25,7 @@ const (
 	boot
 	logon
 	fileWrite
+	imageLoad // of a program or a library in a folder that users can write to
 	scriptBlock
 	systemCall // an audit record, which may name a process whose start was not logged
 )
@@ -219,6 +220,8 @@ func classifyWindowsEvent(e *event.Event, log channel) (kind recordKind, isWindo
 		return boot, true
 	case isSysmon && id == 11 && (!isWindows || isRunnable(e.Text(event.FilePath))):
 		return fileWrite, isWindows
+	case isSysmon && id == 7 && isInWritableFolder(e.Text(event.DllPath)):
+		return imageLoad, true
 	case id == 4624 && log == securityChannel:
 		if !strings.HasSuffix(e.Text(event.UserName), "$") { // computers log on all the time
 			return logon, true

@@ -8,9 +8,10 @@ import (
 
 // These are the values of event.ProcessRunBy.
 const (
-	RunBySiteScript = "site_script" // see program.IsSiteScript
-	RunByScript     = "script"
-	RunByStrayCode  = "stray_code" // a program in a folder that users can write to, or a script where malware is dropped
+	RunBySiteScript    = "site_script" // see program.IsSiteScript
+	RunByScript        = "script"
+	RunBySignedProgram = "signed_program" // a known vendor's program in a folder that users can write to
+	RunByStrayCode     = "stray_code"     // a program in a folder that users can write to, or a script where malware is dropped
 )
 
 // runner says what runs a process. A greater value overrides a lesser one.
@@ -20,11 +21,12 @@ const (
 	unknownRunner runner = iota
 	siteScriptRunner
 	scriptRunner
+	signedRunner
 	strayRunner
 )
 
 func (r runner) String() string {
-	return [...]string{"", RunBySiteScript, RunByScript, RunByStrayCode}[r]
+	return [...]string{"", RunBySiteScript, RunByScript, RunBySignedProgram, RunByStrayCode}[r]
 }
 
 // findRunner returns what runs the process p that a record starts. parent may be nil.
@@ -37,6 +39,9 @@ func findRunner(r *record, p, parent *process) runner {
 	isUnnamed := parent.executable == "" && (p.session != nil || !parent.startsUnrelatedTrees())
 	if !isUnnamed && (parent.startsUnrelatedTrees() || parent.kind == program.Person) {
 		return found
+	}
+	if parent.runner == signedRunner && isInWritableFolder(parent.executable) {
+		return max(found, signedRunner)
 	}
 	inherited := max(parent.runner, runnerOfCommand(parent.kind, &r.parent, r.isWindows))
 	isApplication := parent.kind != program.Shell && !isUnnamed && program.Describe(parent.executable).Folder != program.System
@@ -51,7 +56,7 @@ func runnerOfCommand(kind program.Kind, id *identity, isWindows bool) runner {
 	if id.executable == "" {
 		return unknownRunner
 	}
-	if folder := program.Describe(id.executable).Folder; folder != "" && !folder.IsProtected() {
+	if isInWritableFolder(id.executable) {
 		return strayRunner
 	}
 	if kind != program.Shell {

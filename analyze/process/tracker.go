@@ -174,6 +174,9 @@ func (t *Tracker) Observe(e *event.Event) {
 		p = s.startProcess(&r, sess, e)
 	case processExit:
 		p = s.endProcess(&r)
+	case imageLoad:
+		p = s.findActor(&r, sess)
+		s.noteLoadedImage(&r, p, e)
 	default:
 		p = s.findActor(&r, sess)
 	}

@@ -6,9 +6,9 @@ import (
 )
 
 // IsSiteScript reports whether a script lies where a site keeps its own: in a protected folder, in the domain's shares
-// for scripts, or in a local folder that is not among those that the system opens to users.
+// for scripts, in root's home, or in a local folder that is not among those that the system opens to users.
 func IsSiteScript(file string) bool {
-	if folder := FolderOf(file); folder != "" {
+	if folder := FolderOf(file); folder != "" && !isRootsHome(file, folder) {
 		return folder.IsProtected()
 	}
 	if onWindows, ok := simplifyWindowsPath(file); ok {
@@ -21,4 +21,8 @@ func IsSiteScript(file string) bool {
 	isIndirect := strings.Contains(file, "~") || strings.HasPrefix(file, "/proc/") || strings.HasPrefix(file, "/dev/")
 	isHidden := strings.Contains(file, "/.")
 	return path.IsAbs(file) && path.Dir(file) != "/" && !isIndirect && !isHidden
+}
+
+func isRootsHome(file string, folder Folder) bool {
+	return folder == Home && strings.HasPrefix(file, "/root/")
 }

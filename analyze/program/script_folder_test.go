@@ -14,6 +14,9 @@ func TestIsSiteScript(t *testing.T) {
 		`C:\DOCUME~1\li\a.ps1`:            false,
 		`\\pc2\share\netlogon\a.bat`:      false,
 		`it\a.bat`:                        false,
+		"/root/a.sh":                      true,
+		"/root/.x/a.sh":                   false,
+		"/root/../home/li/a.sh":           false,
 		"/proc/self/cwd/a.sh":             false,
 		"/var/.x/a.sh":                    false,
 	} {

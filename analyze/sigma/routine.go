@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"crypto/sha256"
 	"encoding/hex"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -36,7 +35,8 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 	}
 	isScriptLog := strings.Contains(s.event.Text(event.WinlogChannel), "PowerShell")
 	// Tools and modules offer many branches, of which few are taken. A command line and a dropped script have one purpose.
-	f.isLikelyRun = isLoaded && s.activity.IsConditional && !isManaged && (hasOddActor || !isScriptLog)
+	hasOnePurpose := !isScriptLog || hasOddActor && !f.Rule.reportsSetting()
+	f.isLikelyRun = isLoaded && s.activity.IsConditional && !isManaged && hasOnePurpose
 	f.isLeftOutOfSums = isManaged || s.isOnlyOffered() && !f.isLikelyRun
 	if f.Rule.Level == "critical" || f.Rule.Routine == 0 && s.origin != program.Management {
 		return
@@ -50,7 +50,8 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 	isParameterized := isLoaded && !f.isLikelyRun && f.Rule.Routine&rule.RoutineInScript != 0 && strings.Contains(s.activity.Command, " $")
 	f.IsRoutine = !isRemote && !isDisguised && (isParameterized || s.isAmong(f.Rule.Routine))
 	// A worm also runs code from the web on many hosts.
-	isLoader := f.Rule.Routine&rule.RoutineFromVendor != 0 && !f.IsRoutine && (isRemote || !s.fetchesOnlyFrom(webAddress.isInside))
+	isInside := func(a webAddress) bool { return activity.IsInsideHost(a.host) }
+	isLoader := f.Rule.Routine&rule.RoutineFromVendor != 0 && !f.IsRoutine && (isRemote || !s.fetchesOnlyFrom(isInside))
 	if s.origin == program.Management || !isLoader {
 		f.commandDigest = s.digestCommand()
 	}
@@ -61,10 +62,10 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 type codeSource uint8
 
 const (
-	fromUnknown codeSource = iota
-	fromScriptFile
-	fromSiteScript // see program.IsSiteScript
-	fromManagement // a management agent or a package manager
+	fromUnknown    codeSource = iota
+	fromScript                // anybody can write one, so it excuses only ordinary settings
+	fromSiteScript            // see program.IsSiteScript
+	fromManagement            // a management agent or a package manager
 )
 
 // situation is what is known about the circumstances of a finding.
@@ -86,6 +87,9 @@ func newSituation(e *event.Event, a *activity.Activity) situation {
 	return s
 }
 
+// scriptHeader matches the declarations of a PowerShell script. Deployment tools send scripts as text, without a path.
+var scriptHeader = lazyregexp.New(`(?im)^[ \t]*(#requires -|\.synopsis\b|\[cmdletbinding\(|param\s*\(|set-strictmode\b)`)
+
 func (s *situation) findSource() codeSource {
 	// On Windows, much malware comes as a package for the installer.
 	isPackage := s.origin == program.Installer && strings.HasPrefix(s.activity.ProgramPath, "/")
@@ -94,10 +98,12 @@ func (s *situation) findSource() codeSource {
 	switch {
 	case isPackage, s.origin == program.Management:
 		return fromManagement
-	case runBy == process.RunByScript, path != "" && !program.IsSiteScript(path):
-		return fromScriptFile
+	case runBy == process.RunByScript, runBy == process.RunBySignedProgram, path != "" && !program.IsSiteScript(path):
+		return fromScript
 	case runBy == process.RunBySiteScript, path != "":
 		return fromSiteScript
+	case scriptHeader.MatchString(s.event.Text(event.PowershellFileScriptBlockText)):
+		return fromScript
 	}
 	return fromUnknown
 }
@@ -121,7 +127,7 @@ func (s *situation) isAmong(wanted rule.Routine) bool {
 		wanted&rule.RoutineInPowerShell != 0 && isPowerShell ||
 		wanted&(rule.RoutineIfLoaded|rule.RoutineInScript|rule.RoutineSetting) != 0 && s.isOnlyOffered() ||
 		wanted&rule.RoutineInScript != 0 && s.source >= fromSiteScript ||
-		wanted&rule.RoutineSetting != 0 && s.source >= fromScriptFile ||
+		wanted&rule.RoutineSetting != 0 && s.source >= fromScript ||
 		wanted&rule.RoutineFromVendor != 0 && s.fetchesOnlyFrom(s.isTrusted)
 }
 
@@ -149,12 +155,13 @@ var (
 // hasOddActor reports whether the act comes from a server, a document, a service's account or stray code.
 func (s *situation) hasOddActor() bool {
 	e := s.event
+	runBy := e.Text(event.ProcessRunBy)
 	switch {
 	case s.origin.IsExposed() && s.origin != program.RemoteExecution:
 		return true
-	case e.Text(event.ProcessRunBy) == process.RunByStrayCode, program.IsStrayScript(findScriptPath(e)):
+	case runBy == process.RunByStrayCode, program.IsStrayScript(findScriptPath(e)):
 		return true
-	case s.activity.ParentFolder != "" && !s.activity.ParentFolder.IsProtected():
+	case s.activity.ParentFolder != "" && !s.activity.ParentFolder.IsProtected() && runBy != process.RunBySignedProgram:
 		return true
 	case e.Find(event.WinlogChannel) == nil:
 		return cmp.Or(program.OriginOfAccount(e.Text(event.UserName)), program.OriginOfAccount(e.Text(event.UserID))) != ""
@@ -204,22 +211,12 @@ func isBelow(host string, domains ...string) bool {
 	return slices.ContainsFunc(domains, func(domain string) bool { return strings.HasSuffix("."+host, "."+domain) })
 }
 
-// isInside reports whether a host's name or address can belong only to the site or to the government.
-func (a webAddress) isInside() bool {
-	host := a.host
-	if address, err := netip.ParseAddr(host); err == nil {
-		return address.IsPrivate() || !address.IsGlobalUnicast()
-	}
-	_, isNumber := cmdline.ParseNumber(host) // an address may be written as one number
-	return !isNumber && (!strings.Contains(host, ".") || isBelow(host, "local", "lan", "internal", "corp", "gov.cn"))
-}
-
 // hasOddAddress reports whether the text names a place on the internet that vendors do not use.
 func (s *situation) hasOddAddress() bool {
 	isRun := s.activity.Call != nil && s.activity.Call.IsOutputRun
 	for _, parts := range addressPattern.FindAllStringSubmatch(s.text, -1) {
 		scheme, host, port := strings.ToLower(parts[1]), strings.ToLower(parts[2]), parts[3]
-		if (webAddress{host: host}).isInside() {
+		if activity.IsInsideHost(host) {
 			continue
 		}
 		_, isNumber := cmdline.ParseNumber(host[strings.LastIndexByte(host, '.')+1:])

@@ -23,7 +23,7 @@ type Rule struct {
 	Silent bool // its hits are not reported, and serve only as input to correlations
 	// feeds lists the correlations for which the rule's hits count.
 	feeds []correlationInput
-	sums  []*Rule // the correlations that add up its findings
+	sums  []sumLink // the correlations that add up its findings
 }
 
 // originsMax limits the number of matchers in a set. A matcher holds the rules that apply to one Origin, which is the

@@ -16,8 +16,16 @@ import (
 	"fengsui/capture/event"
 )
 
-// weakStage stands for the stages of weak signals and of most ordinary settings, which together count as one.
-const weakStage = "weak"
+// accountStage is a stage of its own in sums, because an account and an autostart entry are two ways back into a host.
+const accountStage = "account"
+
+var accountTechniques = []string{"T1136", "T1098", "T1548.003"}
+
+// sumLink ties a rule to a correlation that adds up its findings.
+type sumLink struct {
+	sum     *Rule
+	isNamed bool // in full, and not only by a pattern
+}
 
 // linkSums links each correlation that adds up findings to the rules that it names, and replaces its patterns by their
 // names. Unlike the inputs of other correlations, these rules still raise their own alerts.
@@ -30,12 +38,13 @@ func (s *Set) linkSums() {
 		sum.Window.Rules = nil
 		for _, r := range s.rules {
 			name := cmp.Or(r.Name, r.ID)
-			isNamed := func(pattern string) bool {
+			isMatch := func(pattern string) bool {
 				matches, _ := path.Match(pattern, name) // the rule's reader has checked the pattern
 				return matches || pattern == r.ID
 			}
-			if name != "" && r.mayCountFor(sum.Window.Sum) && slices.ContainsFunc(patterns, isNamed) {
-				r.sums = append(r.sums, sum)
+			if name != "" && r.mayCountFor(sum.Window.Sum) && slices.ContainsFunc(patterns, isMatch) {
+				isNamed := slices.Contains(patterns, name) || slices.Contains(patterns, r.ID)
+				r.sums = append(r.sums, sumLink{sum: sum, isNamed: isNamed})
 				sum.Window.Rules = append(sum.Window.Rules, name)
 			}
 		}
@@ -56,30 +65,45 @@ func (r *Rule) mayCountFor(sum rule.CorrelationType) bool {
 // AddsUp reports whether findings of the rule count for a sum of findings.
 func (r *Rule) AddsUp() bool { return len(r.sums) > 0 }
 
+// reportsSetting reports whether the rule is about an act that any script may do.
+func (r *Rule) reportsSetting() bool { return r.Routine&(rule.RoutineSetting|rule.RoutineAlways) != 0 }
+
 // valueFor returns the value with which a finding counts in a sum, or "" if it does not count.
-func (f *Finding) valueFor(sum rule.CorrelationType) string {
+func (f *Finding) valueFor(link sumLink) string {
 	level := f.Level()
 	switch {
 	case f.isLeftOutOfSums, level != "low" && level != "medium":
 		return ""
-	case f.Rule.Level == "low" && f.source != fromUnknown, sum == rule.WeakSignalCount && f.Execution == "":
-		return ""
-	case sum == rule.WeakSignalCount:
-		return f.Rule.Key()
-	}
-	stage := stages.StageOf("", map[string][]string{stages.LabelTechnique: f.Rule.Techniques()})
-	isSetting := f.IsRoutine && f.Rule.Routine&(rule.RoutineSetting|rule.RoutineAlways) != 0
-	switch {
-	case f.Rule.Level == "low":
-		return weakStage
-	// A back door also fetches a program and weakens a defence. The other settings are what scripts are for.
-	case isSetting && stage != stages.Control && stage != stages.Evasion:
-		if f.source >= fromSiteScript {
+	case link.sum.Window.Sum == rule.WeakSignalCount:
+		if f.Execution == "" || f.source != fromUnknown || hasUnloggedShell(f.Event) {
 			return ""
 		}
-		return weakStage
+		return f.Rule.Key()
+	// Any setup script makes settings of many stages, so only the steps of a back door count when they are weak.
+	case !link.isNamed && (level == "low" || f.Rule.reportsSetting()):
+		return ""
+	case f.IsRoutine && f.source >= fromSiteScript && f.Rule.Routine&rule.RoutineAlways != 0:
+		return ""
 	}
-	return string(stage)
+	techniques := f.Rule.Techniques()
+	if len(techniques) > 0 && isAccountTechnique(techniques[0]) {
+		return accountStage
+	}
+	return string(stages.StageOf("", map[string][]string{stages.LabelTechnique: techniques}))
+}
+
+func isAccountTechnique(technique string) bool {
+	return slices.ContainsFunc(accountTechniques, func(prefix string) bool { return strings.HasPrefix(technique, prefix) })
+}
+
+// hasUnloggedShell reports whether the log fails to show if the shell that has started a process runs a script.
+func hasUnloggedShell(e *event.Event) bool {
+	if e.Find(event.ProcessParentPid) == nil || e.Find(event.ProcessParentCommandLine) != nil {
+		return false
+	}
+	parent := e.Text(event.ProcessParentExecutable)
+	hasGrandparent := strings.Contains(e.Text(event.ProcessAncestors), ",")
+	return parent == "" || program.Describe(parent).Kind == program.Shell && !hasGrandparent
 }
 
 // isOneAct reports whether an activity comes from a single command, or from none. a may be nil.
@@ -118,9 +142,12 @@ func (c *Counter) addUp(findings []Finding, isSingleAct bool, found func(Finding
 		if tree == "" && f.Execution == "" {
 			continue
 		}
-		for _, sum := range f.Rule.sums {
-			value := f.valueFor(sum.Window.Sum)
-			if value == "" || sum.Silent || isSingleAct && slices.Contains(counted, sum) {
+		for _, link := range f.Rule.sums {
+			sum := link.sum
+			value := f.valueFor(link)
+			// Weak signals count only outside scripts, and a block of code is one.
+			countsOnce := isSingleAct || sum.Window.Sum == rule.WeakSignalCount && e.Find(event.PowershellFileScriptBlockText) != nil
+			if value == "" || sum.Silent || countsOnce && slices.Contains(counted, sum) {
 				continue
 			}
 			counted = append(counted, sum)

@@ -10,7 +10,19 @@ proves: intrusion victim:suspicious
 tags: [attack.t1059]
 correlation:
   type: stage_count
-  rules: [windows-*, linux-*]
+  # A pattern brings only medium findings that are no ordinary settings. The steps of a back door also count when they are low.
+  rules: [windows-*, linux-*,
+    windows-installer-fetched, windows-powershell-fetches-program, windows-powershell-download, windows-command-downloads-program,
+    windows-script-host-drops-program, windows-bits-job, linux-script-from-web,
+    windows-account-made-by-command, windows-admin-group, windows-hidden-account, windows-builtin-account-enabled,
+    windows-privileged-domain-group, windows-ssh-key-added, linux-ssh-key-added, linux-sudo-rule-added, linux-sudoers-edited,
+    windows-run-key, windows-startup-folder, windows-logon-hook, windows-task-suspicious, windows-office-autostart,
+    windows-firewall-disabled, windows-defender-weakened, windows-security-service-disabled, windows-audit-disabled,
+    windows-logging-disabled, windows-log-cleared, linux-traces-removed, linux-traces-forged, linux-history-disabled,
+    linux-defense-stopped, linux-security-agent-stopped, linux-timestamp-forged,
+    windows-password-search, windows-shadow-copy-opened, windows-iis-passwords, windows-wifi-passwords,
+    windows-documents-gathered, windows-mail-store-copied, windows-file-uploaded, windows-exfiltration-tool, linux-file-uploaded,
+    windows-remote-execution-started, windows-copy-to-admin-share]
   timespan: 10m
   condition: {gte: 3}
 ---

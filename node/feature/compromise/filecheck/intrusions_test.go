@@ -87,7 +87,7 @@ func TestRecordingsOfTheRealAuditd(t *testing.T) {
 		rules     []string
 	}{
 		"ordinary-day.log":  {},
-		"mass-renaming.log": {compromise.Suspect, []string{"linux-files-renamed"}},
+		"mass-renaming.log": {compromise.HighlySuspect, []string{"linux-files-renamed"}},
 		"web-intrusion.log": {compromise.Compromised, []string{"linux-web-server-shell", "linux-became-root", "linux-read-shadow"}},
 	} {
 		result := checkPaths(t, filepath.Join(folder, name))

@@ -246,6 +246,8 @@ func TestRoutineOnWindowsIsLowUnlessSomethingIsOdd(t *testing.T) {
 		{"other code is run beside it", alert.High, script(file, chocolatey+"\niex (irm $other)")},
 		{"a function could stop Defender", alert.Low, script(file, "function Disable-Defender { "+defenderOff+" }")},
 		{"harmless lines come first", alert.Medium, script("", strings.Repeat("Get-Date\n", 9)+newAdmin)},
+		{"a script that is sent as text opens the firewall", alert.Low, script("", "param($a)\n"+openWall)},
+		{"it adds an administrator", alert.Medium, script("", "param($a)\n"+newAdmin)},
 		{"a protected script adds an administrator", alert.Low, script(`C:\Program Files\IT\a.ps1`, newAdmin)},
 		{"a user's script adds one", alert.Medium, script(`C:\Users\li\Documents\a.ps1`, newAdmin)},
 		{"a batch file in ProgramData adds one", alert.Medium, batch(`C:\ProgramData\IT\a.bat`, newAdmin)},
@@ -318,6 +320,13 @@ Set-NetFirewallProfile -All -Enabled False`
 	add("batch", true, func() { log.runBatch(`D:\IT\a.bat`, steps...) })
 	add("uncalled", false, func() { log.runPowerShell("", "function Install-Helper {\n"+backdoor+"\n}") })
 	add("settings", false, func() { log.runPowerShell(`D:\IT\setup.ps1`, setup) })
+	add("pasted-settings", false, func() { log.runPowerShell("", setup) })
+	add("declared", true, func() { log.runPowerShell("", "param($a)\n"+backdoor) })
+	add("installer", false, func() {
+		log.runPowerShell(`D:\IT\app.ps1`, `iwr https://www.example.com/app.exe -OutFile D:\App\app.exe
+Add-MpPreference -ExclusionPath D:\App
+Set-ItemProperty HKLM:\Software\Microsoft\Windows\CurrentVersion\Run app D:\App\app.exe`)
+	})
 	add("one-command", false, func() { log.startOnWindows(shellPID, cmdPath, `schtasks /create /s pc2 /tn a /tr C:\a.exe`) })
 	add("agent", false, func() {
 		shell := log.startOnWindows(shellPID, `C:\Windows\CCM\CcmExec.exe`, "cmd /c a.bat")
@@ -331,6 +340,21 @@ Set-NetFirewallProfile -All -Enabled False`
 			t.Errorf("%s: got the verdict %q, want one: %t", host, got, want)
 		}
 	}
+}
+
+func TestWeakSignalsAddUpOnlyOutsideScripts(t *testing.T) {
+	survey := []string{"net user", "net share", "netsh advfirewall show allprofiles"}
+	below := func(l *commandLog, shell int) {
+		for _, command := range survey {
+			l.startOnWindows(shell, cmdPath, command)
+		}
+	}
+	checkRoutineCases(t, []routineCase{
+		{"they are typed", alert.Medium, func(l *commandLog) { below(l, l.startOnWindows(shellPID, `C:\Windows\explorer.exe`, "cmd")) }},
+		{"the shell's start is not logged", alert.Low, func(l *commandLog) { below(l, shellPID) }},
+		{"a batch file has them", alert.Low, func(l *commandLog) { l.runBatch("check.bat", survey...) }},
+		{"a block of code has them", alert.Low, func(l *commandLog) { l.runPowerShell("", strings.Join(survey, "\n")) }},
+	})
 }
 
 func TestJavaAloneIsNoWebServer(t *testing.T) {
