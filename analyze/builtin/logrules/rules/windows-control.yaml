@@ -54,7 +54,8 @@ detection:
       .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .ngrok.app, .loca.lt, .localto.net,
       .localtonet.com, .pinggy.io, .pagekite.me, .btunnel.co.in, .tunnels.api.visualstudio.com, .onion, .tor2web.org]
   browser: {Image|endswith: [\chrome.exe, \msedge.exe, \firefox.exe, \iexplore.exe, \360se.exe, \360chrome.exe, \QQBrowser.exe]}
-  condition: service and not browser
+  dropped: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, ':\ProgramData\']}
+  condition: service and (dropped or not browser)
 ---
 name: windows-anonymizer
 title: Tor was started
@@ -118,12 +119,14 @@ description_zh: 攻击者让服务器解析这类域名，以确认命令已经�
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1071.004, attack.t1048.003]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   callback:
-    CommandSource: [process, sql]
+  - CommandSource: [process, sql]
     Command|contains: [.dnslog., .ceye.io, .oast.pro, .oast.fun, .oast.live, .oast.site, .oast.online, .oast.me, .oastify.com, .burpcollaborator.net,
       .interact.sh, .eyes.sh, .requestrepo.com]
+  - {EventID: 22, QueryName|endswith: [.dnslog.cn, .ceye.io, '.oast.*', .oastify.com, .burpcollaborator.net], Image|endswith: [\java.exe, \w3wp.exe,
+      \php-cgi.exe, \sqlservr.exe, \ping.exe]}
   browser: {Program: [chrome, msedge, firefox, iexplore, 360se, 360chrome]}
   condition: callback and not browser
 ---
@@ -163,8 +166,9 @@ description_zh: 该软件被静默安装、通过命令设置口令，或由服�
 level: high
 proves: backdoor victim:suspicious
 tags: [attack.t1219]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
+  started: [{Activity: process_creation}, {CommandSource: process}]
   tool:
   - Command|re: '^\S*(sunlogin|awesun|todesk|anydesk|rustdesk|teamviewer|gotohttp|raylink|meshagent|rutserv)'
   - Product|contains: [Sunlogin, 向日葵, ToDesk, AnyDesk, RustDesk, GotoHTTP]
@@ -175,7 +179,7 @@ detection:
   - ParentProgram: [wscript, mshta, rundll32]
   - Image|contains: [\Users\Public\, \PerfLogs\, \inetpub\, \wwwroot\, \webapps\]
   support_client: {Program: client32, Image|contains: [\AppData\, \ProgramData\, \Users\Public\]}
-  condition: (tool and covert) or support_client
+  condition: started and ((tool and covert) or support_client)
 ---
 name: windows-remote-access-trojan
 title: A known remote access trojan was started
@@ -185,11 +189,13 @@ description_zh: 程序的版本信息表明它是用于控制他人电脑的远�
 level: high
 proves: trojan victim:suspicious
 tags: [attack.t1219]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
   known:
-  - Company|contains: BreakingSecurity
+  - {Activity: process_creation, Company|contains: BreakingSecurity}
   - Product|startswith: [Remcos, AsyncRAT, Quasar Client, njRAT, NanoCore, DarkComet, XWorm, DcRat, VenomRAT]
+  - {Key|startswith: [hkcu\software\remcos, 'hkcu\software\rmc-??????\', hkcu\software\dc3_fexec, hkcu\software\netwire\, hkcu\software\xtremerat]}
+  - {Activity: file_write, Path|endswith: [\remcos\logs.dat, \remcos.exe, '\dclogs\\*.dc']}
   condition: known
 ---
 name: windows-silver-fox
@@ -248,7 +254,7 @@ advice: Find out which files went where, and whether that was approved. If not, 
 advice_zh: 查明传输的文件和去向，核实是否经过审批。如没有，封禁目的地址，隔离主机，并按数据泄露事件上报。
 level: medium
 proves: none
-routine: script
+routine: setting
 tags: [attack.t1567.002, attack.t1048]
 logsource: {product: windows, category: command}
 detection:
@@ -258,6 +264,7 @@ detection:
     Command|re: ['(ossutil\d*|coscli|obsutil) (cp|sync) .{0,40}[a-z]:\\.{0,120} (oss|cos|obs)://', '\baws s3 (cp|sync) [a-z]:\\', 'azcopy (copy|sync) [a-z]:\\']
   - Command|contains|all: [' --transfers', ' --multi-thread-streams']
   - {Tool: rclone, Arguments: [mega, --no-check-certificate, --auto-confirm]}
+  - {Tool: restic, Arguments: [backup, init], Arguments|re: '^(s3|rest):http://\d+\.\d+\.'}
   scheduled: {Origin: [scheduler, management], Command|contains: [backup, 备份]}
   condition: tool and not scheduled
 ---
@@ -284,6 +291,7 @@ detection:
   - {Tool: datasvcutil, Arguments: -uri}
   - {Tool: [curl, invoke-webrequest, invoke-restmethod], Arguments: [-d, -body], Tools: [whoami, systeminfo, tasklist, netstat, nltest],
       CommandSource: process}
+  - {Tools: [invoke-webrequest, invoke-restmethod], Command|re: ' -body \((get-content|\[\S*file\]::readall)'}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
   in_pings: {Command|contains|all: [networkinformation.ping, get-content, ' -readcount ', .send(]}
@@ -302,7 +310,8 @@ tags: [attack.t1102, attack.t1567]
 logsource: {product: windows, category: dns_query}
 detection:
   asked:
-    Image|endswith: [\powershell.exe, \pwsh.exe, \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
+    Image|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \regasm.exe, \regsvcs.exe, \installutil.exe, \vbc.exe, \powershell.exe, \pwsh.exe,
+      \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
     QueryName|endswith: [pastebin.com, paste.ee, hastebin.com, rentry.co, api.telegram.org, discord.com, discordapp.com, transfer.sh, gofile.io, catbox.moe,
       webhook.site, mega.nz, mega.co.nz, anonfiles.com, ufile.io, temp.sh, ghostbin.co, pipedream.net, .workers.dev, note.youdao.com]
   condition: asked
