@@ -33,7 +33,7 @@ func (s *shard) noteLoadedImage(r *record, p *process, e *event.Event) {
 			p.runner = strayRunner
 		}
 	case p.hasForeignCode, !strings.EqualFold(image, r.self.executable):
-	case isOrdinaryProgram(image, e.TextOf("winlog.event_data.OriginalFileName")) && !s.hasStrayParent(r, p):
+	case isOrdinaryProgram(image, e.Text(event.ProcessPeOriginalFileName)) && !s.hasStrayParent(r, p):
 		p.runner = signedRunner
 	}
 }
