@@ -40,7 +40,7 @@ var Dates = []Row[time.Time]{
 // Offsets are times that count from now, whatever the direction of their flag or parameter.
 var Offsets = []Row[time.Duration]{
 	{0, []string{"now", "现在"}},
-	{-72 * time.Hour, []string{"now-3d", "3 days ago", "3天前", "最近 3 天", "近3日", "-72h"}},
+	{-72 * time.Hour, []string{"now-3d", "3 days ago", "3 Days Ago", "3天前", "最近 3 天", "近3日", "-72h"}},
 	{2 * time.Hour, []string{"now+2h", "in 2 hours", "两小时后"}},
 }
 

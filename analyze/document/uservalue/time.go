@@ -69,7 +69,7 @@ func ParseTimeIn(text string, now time.Time, direction Direction, zone *time.Loc
 
 // parseOffset reads a relative time, and returns its distance from now.
 func parseOffset(text string, direction Direction) (time.Duration, bool) {
-	if rest, ok := cutAnyPrefix(text, "now", "Now", "NOW", "现在"); ok {
+	if rest, ok := cutAnyPrefix(text, "now", "现在"); ok {
 		if rest == "" {
 			return 0, true
 		}
@@ -128,7 +128,7 @@ func replaceDayName(text string, now time.Time) string {
 	const todayIndex = 2
 	days := [][]string{{"前天"}, {"yesterday", "昨天", "昨日"}, {"today", "今天", "今日"}, {"tomorrow", "明天", "明日"}, {"后天"}}
 	for i, names := range days {
-		if clock, ok := cutAnyPrefix(strings.ToLower(text), names...); ok {
+		if clock, ok := cutAnyPrefix(text, names...); ok {
 			return now.AddDate(0, 0, i-todayIndex).Format(time.DateOnly) + " " + clock
 		}
 	}

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"fengsui/analyze/document/usertext"
+	"fengsui/internal/strutil"
 )
 
 // maxValueBytes limits the text of one value. The longest is a range of IPv6 addresses in full-width characters.
@@ -30,21 +31,21 @@ func fold(text string) string {
 	return strings.Join(strings.Fields(strings.Trim(text, "“”‘’")), " ")
 }
 
-// cutAnyPrefix removes the first of prefixes with which text begins, and the space after it.
+// cutAnyPrefix removes the first of prefixes with which text begins in any case, and the space after it.
 func cutAnyPrefix(text string, prefixes ...string) (rest string, found bool) {
 	for _, prefix := range prefixes {
-		if rest, found := strings.CutPrefix(text, prefix); found {
-			return strings.TrimSpace(rest), true
+		if strutil.HasPrefixFold(text, prefix) {
+			return strings.TrimSpace(text[len(prefix):]), true
 		}
 	}
 	return text, false
 }
 
-// cutAnySuffix removes the first of suffixes with which text ends, and the space before it.
+// cutAnySuffix removes the first of suffixes with which text ends in any case, and the space before it.
 func cutAnySuffix(text string, suffixes ...string) (rest string, found bool) {
 	for _, suffix := range suffixes {
-		if rest, found := strings.CutSuffix(text, suffix); found {
-			return strings.TrimSpace(rest), true
+		if strutil.HasSuffixFold(text, suffix) {
+			return strings.TrimSpace(text[:len(text)-len(suffix)]), true
 		}
 	}
 	return text, false
