@@ -101,8 +101,8 @@ func (p *program) run(ctx context.Context, args []string) int {
 	return 0
 }
 
-// parseArgs reports whether it has already answered, as for --help.
-func (p *program) parseArgs(args []string) (isDone bool, err error) {
+// declareFlags returns the flags that configure the check.
+func (p *program) declareFlags() *pflag.FlagSet {
 	flags := pflag.NewFlagSet("fengsui-check", pflag.ContinueOnError)
 	flags.SetOutput(io.Discard)
 	flags.StringVar(&p.out, "out", p.out, "")
@@ -117,6 +117,12 @@ func (p *program) parseArgs(args []string) (isDone bool, err error) {
 	flags.IntVar(&p.check.Year, "year", 0, "")
 	flags.StringVar(&p.check.Zone, "zone", "", "")
 	flags.BoolVar(&p.isJSON, "json", false, "")
+	return flags
+}
+
+// parseArgs reports whether it has already answered, as for --help.
+func (p *program) parseArgs(args []string) (isDone bool, err error) {
+	flags := p.declareFlags()
 	lang := flags.String("lang", "zh", "")
 	wantsVersion := flags.Bool("version", false, "")
 	wantsHelp := flags.BoolP("help", "h", false, "")
