@@ -217,7 +217,7 @@ detection:
   # An export may hold only the PATH records.
   - {event.code: PATH, auditd.data.nametype: CREATE, file.path: /etc/ld.so.preload}
   # Monitoring agents stay there for as long as they are installed.
-  agent: {fengsui.inventory.text|re: '^/(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so$'}
+  agent: {fengsui.inventory.text|re: '^[^/]*/etc/ld\.so\.preload · /(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so$'}
   condition: written and not agent
 ---
 name: linux-kernel-module

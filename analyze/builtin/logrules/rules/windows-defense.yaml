@@ -268,7 +268,7 @@ detection:
   - {Tool: [suspend-service, remove-service]}
   - {Tool: [sc, psservice], Arguments: [pause, stop]}
   installer: [{ParentKind: installer}, {ParentFolder: installed, ParentImage|contains: [\360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}]
-  accessory: {Command|re: '^\S+( stop| delete| [-/]\w+)* (mcafee webadvisor|sophos autoupdate( service)?)( [-/]\w+| silentlycontinue)*$'}
+  accessory: {Command|re: '^\S+( stop| delete| [-/]\w+)* (mcafee ?webadvisor|sophos autoupdate( service)?)( [-/]\w+| silentlycontinue)*$'}
   condition: product and stop and not installer and not accessory
 ---
 name: windows-malware-found
