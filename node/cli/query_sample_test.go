@@ -18,17 +18,17 @@ func TestMixedSearchesFindTheAlertsOfTheSampleCapture(t *testing.T) {
 		t.Skip("starts a node with its event store")
 	}
 	t.Parallel()
-	keeper, err := net.ListenPacket("udp", "127.0.0.1:0") // the node takes its port on another loopback address
+	reserved, err := net.ListenPacket("udp", "127.0.0.1:0") // the node takes its port on another loopback address
 	if err != nil {
 		t.Fatal(err)
 	}
-	defer keeper.Close()
+	defer reserved.Close()
 	dir, err := os.MkdirTemp("", "fs") // short, for the sockets
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { _ = os.RemoveAll(dir) })
-	l := restoreLab{t, dir, strconv.Itoa(keeper.LocalAddr().(*net.UDPAddr).Port)}
+	l := restoreLab{t, dir, strconv.Itoa(reserved.LocalAddr().(*net.UDPAddr).Port)}
 	l.must("county", "node init --site 440106 --node n1 --listen 127.6.11.1:{P}")
 	l.start("county")
 	l.write("sample.pcap", string(sampledata.Capture()))

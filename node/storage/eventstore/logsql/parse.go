@@ -179,6 +179,9 @@ func (p *parser) parseBrackets(field *Node) (*Node, error) {
 	if err != nil {
 		return nil, err
 	}
+	if t := p.current(); t.is("|") {
+		return nil, p.errorAt(t, "a pipe cannot begin inside brackets: close them, or write or between alternatives")
+	}
 	if !p.current().is(")") {
 		return nil, p.errorAt(opening, "the bracket is not closed")
 	}

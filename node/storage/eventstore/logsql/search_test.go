@@ -190,6 +190,7 @@ func TestMistakesHaveAPositionAndAreExplainedInChinese(t *testing.T) {
 		{"x {a=", 3, "not a valid condition"},
 		{"* | sample x", 12, "arguments of the pipe"},
 		{"* | stats count by", 17, "stats"},
+		{"(a|b)", 3, "write or between"},
 		{"a |", 3, "must follow"},
 		{"源端口=1 ｜ nonsense 5", 9, "nonsense"},
 		{strings.Repeat("(", 200), 91, "nested deeper"},
@@ -247,7 +248,8 @@ func TestSavedSearchesKeepTheirMeaning(t *testing.T) {
 
 func TestAnEmptyResultNamesTheTermsThatMayBeMeantOtherwise(t *testing.T) {
 	for typed, want := range map[string]string{
-		"注入或扫描": "注入 or 扫描", "a 注入，扫描": "注入 or 扫描", "msg like x": "~", "msg~注入": "告警名称:注入", `"注入或扫描" 端口：80 x`: "",
+		"注入或扫描": "注入 or 扫描", "a 注入，扫描": "注入 or 扫描", "msg like x": "~", "port between 1 and 9": "=1-9",
+		"msg~注入": "告警名称:注入", `"注入或扫描" 端口：80 x`: "",
 	} {
 		got := ""
 		for _, warning := range ExpandFor(Alerts, typed).Search.ListDoubts(Alerts) {

@@ -90,6 +90,8 @@ func guessSyntax(word string) string {
 	switch strings.ToLower(word) {
 	case "like", "contains":
 		return "~"
+	case "between":
+		return "=1-9"
 	case "和":
 		return "and"
 	}
