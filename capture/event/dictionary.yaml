@@ -847,7 +847,7 @@ fengsui.process.ancestors: {type: text, list: true, means: "the programs of the 
 fengsui.process.ancestor_pids: {type: int, list: true, means: "their process IDs"}
 fengsui.process.elevated_by: {type: text, means: "of a Linux process that runs as root: the program that started it without being root"}
 fengsui.process.written_by: {type: text, means: "the program that has recently written this process's program or script"}
-fengsui.process.run_by: {type: text, means: "site_script, script, or stray_code if the process, an ancestor or their script lies where users can write"}
+fengsui.process.run_by: {type: text, means: "site_script, script, signed_program, or stray_code if the process, an ancestor or their script lies where users can write"}
 fengsui.session.account: {type: text, secret: account, means: "who opened the logon session of the event"}
 fengsui.session.kind: {type: text, means: "how: console, remote_desktop, network, ssh, batch, service, new_credentials"}
 fengsui.session.source: {type: ip, means: "and from where"}
