@@ -2,6 +2,7 @@ package logsql
 
 import (
 	"cmp"
+	"fmt"
 	"strconv"
 	"strings"
 )
@@ -94,8 +95,8 @@ func Encode(store, input string, maxBytes int) (Encoded, error) {
 	switch {
 	case x.Search.isFirstRelease:
 		return Encoded{Text: input, Reading: encoded.Reading}, nil
-	case needsLedger: // neither syntax of an earlier release accepts this
-		candidates = append(candidates, carrier+"sid="+strconv.Quote(NeedsLaterRelease)+" (")
+	case needsLedger: // each syntax of an earlier release refuses this, and quotes the reason
+		candidates = append(candidates, carrier+fmt.Sprintf("sid=%q _time:%[1]q", NeedsLaterRelease))
 	default:
 		candidates = append(candidates, AlignTimeBuckets(x.Text))
 	}

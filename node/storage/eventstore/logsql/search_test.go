@@ -220,7 +220,7 @@ func TestEarlierReleasesGetAFormThatTheyRead(t *testing.T) {
 		"端口=80，81":                  `sid<0 "端口=80,81" or (port=80 or port=81)`,
 		"10.1.2.3 severity=1":       `sid<0 "10.1.2.3 severity=1" or (ip=10.1.2.3 or indicator="10.1.2.3") severity=1`,
 		"gid=1 time>2027/1/2":       `sid<0 "gid=1 time>2027/1/2" or gid=1 time>2027-01-02T00:00:00.000000000+08:00`,
-		"gid=1 tags:=a":             `sid<0 "gid=1 tags:=a" or sid="this search needs a later release" (`,
+		"gid=1 tags:=a":             `sid<0 "gid=1 tags:=a" or sid="this search needs a later release" _time:"this search needs a later release"`,
 		"sid=1 tags:=a":             "#typed: \"sid=1 tags:=a\"\nrule.id:=\"1\" tags:=a",
 		"sid=1 | count()":           "#search: \"sid=1 | count()\"\nrule.id:=\"1\" | count()",
 		"#typed: \"a=b\"\na:=\"b\"": "#typed: \"a=b\"\na:=\"b\"",
