@@ -73,9 +73,10 @@ func mayHoldLookup(token string) bool {
 }
 
 // scanHeaderName scans the name of a header for a lookup. The parser splits a header at its first colon, which may lie
-// inside ${jndi:…}, so the name and the value are joined again.
+// inside ${jndi:…}, so the name and the value are joined again. A name with a space is scanned too, because it may
+// be the rest of a request line that an injected line break has split.
 func (s *scanner) scanHeaderName(name, value string) {
-	if !mayHoldLookup(name) {
+	if !mayHoldLookup(name) && !strings.Contains(name, " ") {
 		return
 	}
 	s.part = partHeader

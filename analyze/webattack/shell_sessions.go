@@ -134,6 +134,7 @@ func (t *shellTracker) record(x *opaqueExchange) shellReport {
 	// Further clients of the same path count against a web shell.
 	signs.addIf(clients > 1, signSecondClient)
 	signs.addIf(clients >= manyClients, signManyClients)
+	signs = signs.resolvePageHeader()
 
 	found := certaintyOf(signs, s.exchanges)
 	isReportedRecently := found <= s.reported && x.at.Sub(s.reportedAt) < sessionTimeout

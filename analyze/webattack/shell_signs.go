@@ -39,6 +39,7 @@ const (
 	signNamedProgram // the user agent names a particular program, and neither a browser nor an HTTP package
 	signTypesFit     // the content types are those of a JSON or XML call, or of a particular protocol
 	signPage         // a web page has made the request
+	signPageHeader   // a header such as Origin says so, but the referrer does not
 	signPublicServer // the server is on the Internet
 	signOutbound     // a local client calls a server on the Internet by name
 	signSecondClient // a second client uses the same path
@@ -108,6 +109,19 @@ func (s signSet) contradictsClaims() bool {
 	const contentSigns signSet = 1<<signStaticFile | 1<<signUploadDirectory | 1<<signInImage | 1<<signTaggedOutput | 1<<signLoader
 	sendsCodeToUpload := s.has(signUploadDirectory) && s.has(signLargeRequests) && s.has(signResponseMislabelled)
 	return s.has(signCommandOutput) || sendsCodeToUpload || bits.OnesCount32(uint32(s&contentSigns)) > 1
+}
+
+// resolvePageHeader believes a header such as Origin, which any client can add, unless the session shows a web shell's
+// own protocol. The header cannot simply be ignored, because pages may withhold their referrer.
+func (s signSet) resolvePageHeader() signSet {
+	const protocolSigns signSet = 1<<signStaticFile | 1<<signMalformedCookie | 1<<signTaggedOutput | 1<<signLoader
+	const pagelessSigns signSet = 1<<signSessionCookie | 1<<signBrowserName | 1<<signBrowserHeaders
+	sendsCode := s.has(signLargeRequests) && s.has(signFixedKey)
+	printsResult := s.has(signResponseMislabelled) && (sendsCode || s.has(signUploadDirectory))
+	if !s.has(signPageHeader) || s&protocolSigns != 0 || printsResult {
+		return s
+	}
+	return s&^pagelessSigns | 1<<signPage
 }
 
 func (s signSet) score() (sum int) {
@@ -210,6 +224,7 @@ func clientSigns(r *http.Request, fromPage bool) (signs signSet) {
 		signs.addIf(true, signPage)
 		return signs
 	}
+	signs.addIf(r.Get("origin") != nil || r.Get("sec-fetch-site") != nil || r.Get("x-requested-with") != nil, signPageHeader)
 	signs.addIf(strutil.ContainsAny(cookie, sessionCookies...), signSessionCookie)
 	signs.addIf(claimsBrowser, signBrowserName)
 	// Desktop programs borrow a browser's name, but do not copy its other headers. A real browser sends a request

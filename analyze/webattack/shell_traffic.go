@@ -163,12 +163,8 @@ func (in *inspector) findOpaqueHeaders(r *http.Request) (longest opaqueData, has
 	return longest, hash
 }
 
-// comesFromPage reports whether a request's headers show that a browser sent it from one of the website's pages.
+// comesFromPage reports whether a request's referrer shows that a browser sent it from one of the website's pages.
 func (t *shellTracker) comesFromPage(f *flow.Flow, r *http.Request) bool {
-	if r.Get("origin") != nil || r.Get("sec-fetch-site") != nil || r.Get("x-requested-with") != nil {
-		return true
-	}
-	// Internet Explorer sends only a referrer.
 	_, referrer, _ := strings.Cut(headerValue(&r.Message, "referer"), "://")
 	referrer, _, _ = strings.Cut(referrer, "?")
 	slash := strings.IndexByte(referrer, '/')

@@ -260,6 +260,23 @@ func TestWebShellSessionsAreFound(t *testing.T) {
 	}
 }
 
+func TestOneHeaderDoesNotExcuseAWebShell(t *testing.T) {
+	for name, s := range map[string]session{
+		"code":      codeShell,
+		"raw code":  codeShell.withCodecs(withAES, withAES).withTypes(binaryType, htmlType),
+		"in memory": codeShell.withRequest("/portal/health", browserHeaders),
+		"a loader":  loaderShell,
+		"tags":      encryptedAPI.withRequest("/a.php", chromeAgent).withCodecs(aesBase64, chain(aesBase64, inTags)),
+		"an upload": encryptedAPI.withRequest("/uploads/a.php", chromeAgent),
+	} {
+		for _, header := range []string{"Origin: http://10.2.2.20:8080", "Sec-Fetch-Site: same-origin", "X-Requested-With: XMLHttpRequest"} {
+			if len(shellAlerts(t, New(nil), s.withRequest(s.path, s.headers+header+"\r\n"))) == 0 {
+				t.Errorf("%s with %s: got no alert, want one", name, header)
+			}
+		}
+	}
+}
+
 func TestOrdinaryOpaqueTrafficIsQuiet(t *testing.T) {
 	inJSON := chain(withAES, toHex, between(`{"data":"`, `"}`))
 	explorer := explorerAgent + "Accept-Language: zh-Hans-CN,zh-Hans;q=0.5\r\n" + javaSession

@@ -3,6 +3,7 @@ package http
 import (
 	"bytes"
 	"slices"
+	"unicode"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
@@ -71,16 +72,40 @@ func matchLookupAsMethod(b []byte) proto.Match {
 func hasMalformedRequestLine(b []byte) bool {
 	line, rest, complete := bytes.Cut(b, []byte{'\n'})
 	line = bytes.TrimRight(line, "\r ")
-	if !complete || slices.ContainsFunc(line, func(c byte) bool { return c < ' ' && c != '\t' }) {
+	if slices.ContainsFunc(line, func(c byte) bool { return c < ' ' && c != '\t' }) {
 		return false
 	}
-	if !bytes.HasSuffix(line, []byte("HTTP/1.1")) && !bytes.HasSuffix(line, []byte("HTTP/1.0")) {
+	// RTSP and other relatives of HTTP may have a Host header too, but end the line with their own version.
+	hasOnlyTarget := bytes.Count(line, []byte(" ")) <= 1 && bytes.Contains(line, []byte("/"))
+	hasHost := hasOnlyTarget && hasPrefix(rest, "Host: ") && !bytes.Contains(line, []byte("/0.")) && !bytes.Contains(line, []byte("/1."))
+	lacksSpace := hasPrefix(line, "GET/") || hasPrefix(line, "POST/")
+	lacksMethod := hasPrefix(line, "/") && hasOnlyTarget && hasPrefix(rest, "\r\n")
+	if hasHost || lacksSpace || lacksMethod || hasOddMethodAndPath(line) {
+		return true
+	}
+	if !complete || !bytes.HasSuffix(line, []byte("HTTP/1.1")) && !bytes.HasSuffix(line, []byte("HTTP/1.0")) {
 		return false
 	}
 	// A log may quote a request line too, but no header follows there.
 	name, _, isField := bytes.Cut(rest, []byte(": "))
 	isAlone := len(rest) == 0 && !bytes.Contains(line, []byte("GET /")) && !bytes.Contains(line, []byte("POST /"))
 	return isAlone || emptyLines(rest) > 0 || isField && !bytes.ContainsAny(name, " \n")
+}
+
+// hasOddMethodAndPath recognises a line of one word and a path. Commands of FTP, Redis and shells have that form too, so
+// the line must also have a version or a query, unless it gets a path through a parent folder.
+func hasOddMethodAndPath(line []byte) bool {
+	method, rest, _ := bytes.Cut(line, []byte(" "))
+	isWord := len(method) > 0 && !bytes.ContainsFunc(method, func(r rune) bool { return !unicode.IsLetter(r) })
+	if !isWord || !bytes.HasPrefix(rest, []byte("/")) {
+		return false
+	}
+	target, version, hasVersion := bytes.Cut(rest, []byte(" "))
+	if hasVersion {
+		return bytes.HasPrefix(bytes.ToUpper(version), []byte("HTTP/"))
+	}
+	_, query, _ := bytes.Cut(target, []byte("?"))
+	return bytes.Contains(query, []byte("=")) || bytes.EqualFold(method, []byte("GET")) && bytes.Contains(target, []byte("/../"))
 }
 
 // responseLike returns Yes if b begins like an HTTP/0 or HTTP/1 status line, and Maybe if it is too short to decide.
