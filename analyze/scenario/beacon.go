@@ -75,7 +75,12 @@ func (v *eventView) isDNSAnswer() bool {
 // recordAnswer tells beacon detection which addresses the current event, a DNS answer, has given.
 func (ev *evaluator) recordAnswer() {
 	view := &ev.current
-	ev.answers.Record(view.Text(event.DNSQuestionName), view.resolved(), view.address(event.DestinationIP), view.at)
+	view.answers.Record(view.Text(event.DNSQuestionName), view.resolved(), view.address(event.DestinationIP), view.at)
+}
+
+// hasUnprovenName reports whether the event's server has no name, or one that shows nothing about it.
+func (v *eventView) hasUnprovenName() bool {
+	return !v.answers.SupportsName(v.domainText(), v.endpoint(event.DestinationIP, event.DestinationPort), v.at)
 }
 
 func labelCalls(points []beacon.Point) map[string]string {

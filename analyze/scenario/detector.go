@@ -118,9 +118,8 @@ func (d *Detector) NewJudge(emit func(*alert.Alert)) engine.EventEvaluator {
 		matcher: d.set.NewEvaluator(),
 		emit:    emit,
 		tunnels: d.tunnels,
-		answers: d.answers,
 		logins:  d.logins,
-		current: eventView{site: &d.site, model: d.model, census: d.census},
+		current: eventView{site: &d.site, model: d.model, census: d.census, answers: d.answers},
 	}
 	ev.matcher.Restrict(ev.fitsDirection)
 	return ev
@@ -148,7 +147,6 @@ type evaluator struct {
 	matcher *sigma.Evaluator
 	emit    func(*alert.Alert)
 	tunnels *proxyTunnels
-	answers *beacon.Answers
 	current eventView
 
 	logins    *logins.Tracker
@@ -210,6 +208,9 @@ func (as *activeStep) observe(view *eventView) *completion {
 		return nil
 	}
 	if as.step.gauge == "tunnel" && !view.mayCarryData() {
+		return nil
+	}
+	if as.step.gauge == "sweep" && !view.outside(view.address(event.DestinationIP)) {
 		return nil
 	}
 	if as.step.gauge == "mail" && view.mailSigns().Verdict() != as.step.mailVerdict {

@@ -34,6 +34,7 @@ type eventView struct {
 	site    *Site
 	model   *dnswatch.Model // recognizes generated domain names
 	census  *beacon.Census  // records which hosts use each server and client fingerprint
+	answers *beacon.Answers // records which addresses DNS has given
 	call    beacon.Call     // the event as a contact with a server; set while a step that detects beaconing observes it
 
 	// Many steps need the direction, so it is worked out once for each event.

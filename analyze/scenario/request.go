@@ -11,12 +11,14 @@ import (
 	"fengsui/internal/strutil"
 )
 
-// requestFilters holds the values of a step's key "request". Each tests what a selection cannot say about an HTTP
+// requestFilters holds the values of a step's key "request". Each tests what a selection cannot say about a
 // request. It is read-only.
 var requestFilters = map[string]func(*eventView) bool{
 	"exploit": func(v *eventView) bool { return v.webChecker().HasExploit(v.Event) },
 	"lookup":  func(v *eventView) bool { return v.webChecker().HasLookup(v.Event) },
 	"guess":   (*eventView).mayBeGuess,
+
+	"unproven-name": (*eventView).hasUnprovenName,
 }
 
 // These lists are read-only, and in lower case but for the methods.

@@ -126,8 +126,9 @@ type Flow struct {
 	// Ext belongs to the inspector. It is nil for a new flow.
 	Ext any
 
-	established bool
-	link        links
+	established  bool
+	hasOwnPacket [2]bool // by direction; an ICMP error that quotes the flow does not count
+	link         links
 }
 
 // Established reports whether rules with flow:established apply to the packet being inspected. For TCP it is the state

@@ -85,6 +85,10 @@ func (f *Flow) Record(e *event.Event) {
 		e.Uint(event.ICMPType, uint64(f.ICMPType))
 		e.Uint(event.ICMPCode, uint64(f.ICMPCode))
 	}
+	// ICMP errors count as the server's packets, so the counts alone would show an answer.
+	if f.Kind == packet.KindUDP && s.Packets > 0 && f.hasOwnPacket[ToServer] && !f.hasOwnPacket[ToClient] {
+		e.Strs(event.Tags, []string{"unreachable"})
+	}
 	if f.Kind != packet.KindTCP {
 		return
 	}

@@ -315,6 +315,9 @@ func (t *Table) grow() {
 func (t *Table) countPacket(f *Flow, p *packet.Packet, dir Direction) {
 	c := &f.Count[dir]
 	c.Packets++
+	if p.Kind == f.Kind {
+		f.hasOwnPacket[dir] = true
+	}
 	c.Bytes += uint64(max(p.OrigLen, len(p.Data)))
 	c.Payload += uint64(len(p.Payload))
 	if p.Time.After(f.Last) {
@@ -358,6 +361,7 @@ func (t *Table) Swap(f *Flow) {
 	f.Client, f.Server = f.Server, f.Client
 	f.clientMAC = [6]byte{}
 	f.Count[0], f.Count[1] = f.Count[1], f.Count[0]
+	f.hasOwnPacket[0], f.hasOwnPacket[1] = f.hasOwnPacket[1], f.hasOwnPacket[0]
 	f.TCPFlags[0], f.TCPFlags[1] = f.TCPFlags[1], f.TCPFlags[0]
 	// For each direction, AppDir is the recognised application protocol, and AppDone is set once recognition has ended.
 	f.AppDir[0], f.AppDir[1] = f.AppDir[1], f.AppDir[0]

@@ -1,6 +1,7 @@
 package tunnel
 
 import (
+	"bytes"
 	"encoding/binary"
 	"math"
 
@@ -103,6 +104,13 @@ func (o *Observer) observeSegment(s *State, p *packet.Packet, f *flow.Flow, dir 
 	// Without a handshake, a client's hello or request for a WebSocket still shows who opened the flow.
 	s.knowsRoles = s.knowsRoles || (f.TCPFlags[flow.ToServer]|f.TCPFlags[flow.ToClient])&packet.SYN != 0 ||
 		f.App == flow.AppWebSocket || s.packets == 0 && dir == flow.ToServer && isClientHello(p.Payload)
+	// Either end can send Telnet's first bytes, but a real server ends its lines with CR LF and gives no commands.
+	if f.App == flow.AppTelnet && s.knowsRoles {
+		mayBeCommand := dir == flow.ToClient && !bytes.HasSuffix(p.Payload, []byte("\r\n"))
+		if s.commands.add(dir, p.Payload, mayBeCommand, s.knowsRoles) {
+			o.report(s, f, Commands, "")
+		}
+	}
 	// Other known protocols are examined only after one side has sent a message that only the other side should send.
 	if isUnparsed(f) || isEncryptedOrFramed(f.App) || s.openings.hasReversedMessage() {
 		o.observeData(s, p, f, dir, p.Payload, newBytes)

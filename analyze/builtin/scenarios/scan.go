@@ -56,9 +56,8 @@ var scanDescriptions = map[string]description{
 		category: "spreading", victim: alert.SideSource, advice: isolateTheHost,
 		proves: victimIsSuspect(evidence.Attacking), sourceOnly: true,
 		meaning: builtin.Text{
-			ZH: "内部主机向大量外部地址的同一 UDP 端口发送请求且均无应答，常见于僵尸网络和蠕虫。",
-			EN: "An inside machine sent unanswered datagrams to the same port of many outside addresses, as bots and worms" +
-				" do.",
+			ZH: "内部主机向大量外部地址发送 UDP 探测报文，常见于僵尸网络和蠕虫。",
+			EN: "An inside machine sent UDP probes to many outside addresses, as bots and worms do.",
 		},
 	},
 	"web-scan": {

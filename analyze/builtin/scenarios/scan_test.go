@@ -82,7 +82,7 @@ func TestOutboundUDPSweeps(t *testing.T) {
 		{"routers", "outbound-udp-scan", sweep(53413, 0, ">?")},
 		{"time servers, slowly", "outbound-udp-scan", sweep(123, 2*time.Second, ">?")},
 		{"answered", "", sweep(5060, 0, ">?", "<!")},
-		{"a resolver without an uplink", "", sweep(53, 0, ">?")},
+		{"a resolver without an uplink", "", sweep(53, 0, queryDNS(0, 1))},
 		{"BitTorrent", "", sweep(8999, 0, ">d1:ad2:id20:abcdefghij0123456789e1:q4:ping1:t2:aa1:y1:qe")},
 	})
 }

@@ -8,6 +8,7 @@ steps:
 - match:
   - {network.transport: tcp, source.packets|lte: 3, destination.port|lt: 32768}
   - {network.transport: udp, destination.packets: 0, source.port|gt: 1024, destination.port|lt: 10000}
+  - {network.transport: udp, tags: unreachable, source.port|gt: 1024, destination.port|lt: 10000}
   # A scanner may send from the port of a service, but no answer goes to such a low port.
   - {network.transport: udp, destination.packets: 0, destination.port|lt: 512}
   - {network.transport: [tcp, udp], event.type: denied, destination.port|lt: 32768}
@@ -107,7 +108,8 @@ steps:
     service: {destination.port|lt: 10000}
     private: [{source.ip|cidr: *privateRanges}, {destination.ip|cidr: *privateRanges}]
     peers: *peers
-    condition: probe and refused and service and not private and not peers
+    closed: {network.transport: udp, tags: unreachable, destination.port: [69, 111, 161, 623, 1434, 1900, 5060, 11211]}
+    condition: ((probe and refused and service) or closed) and not private and not peers
   bucket: {holds: 12, leak: 10s, distinct: destination.ip}
 ---
 scenario: udp-sweep
@@ -119,7 +121,10 @@ by: [source.ip, destination.port]
 quiet: 12h
 steps:
 # SNMP is left out, because monitoring polls many devices that are down.
-- match: {network.transport: udp, destination.packets: 0, destination.port: [53, 69, 111, 137, 623, 1434, 1900, 11211]}
+- match:
+    service: {network.transport: udp, destination.port: [53, 69, 111, 137, 623, 1434, 1900, 11211]}
+    unanswered: [{destination.packets: 0}, {tags: unreachable}]
+    condition: service and unanswered
   direction: internal
   bucket: {holds: 20, leak: 1s, distinct: destination.ip}
 ---
@@ -151,26 +156,3 @@ steps:
     condition: unanswered and not usual
   direction: outbound
   bucket: {holds: 20, leak: 30s, distinct: destination.ip}
----
-scenario: outbound-udp-scan
-title: An inside machine scans the internet by UDP
-title_zh: 内网主机对外 UDP 扫描
-level: high
-stage: movement
-techniques: [T1046]
-by: [source.ip, destination.port]
-quiet: 12h
-steps:
-# Resolvers, browsers, calls, traceroute and peer-to-peer programs leave many datagrams unanswered on these ports.
-# A scanner cannot move to one of them, because the service that it looks for fixes the port.
-- match:
-    unanswered: {network.transport: udp, destination.packets: 0}
-    usual:
-    - destination.port: [53, 443, 3478, 4672, 15000, 17788, 30303, 41641, 51413]
-    - {destination.port|gte: 6881, destination.port|lte: 6999}
-    - {destination.port|gte: 27015, destination.port|lte: 27050}
-    - {destination.port|gte: 33434, destination.port|lte: 33534}
-    - network.protocol: bittorrent-dht
-    condition: unanswered and not usual
-  direction: outbound
-  bucket: {holds: 40, leak: 5s, distinct: destination.ip}

@@ -82,6 +82,7 @@ type Answers struct {
 	// The services have their own table, so that other answers do not push them out.
 	ofNames, ofServices []answer
 	lastByService       map[string]int64 // the time of the latest answer, by domain in serviceDomains
+	first, last         time.Time        // the times of the first and the latest answer
 }
 
 func findAnswerSlot(address netip.Addr) uint32 {
@@ -109,7 +110,9 @@ func (a *Answers) Record(name string, addresses []netip.Addr, resolver netip.Add
 	if a.ofNames == nil {
 		a.ofNames, a.ofServices = make([]answer, maxAnswers), make([]answer, maxAnswers)
 		a.lastByService = map[string]int64{}
+		a.first = at
 	}
+	a.last = at
 	table := a.ofNames
 	if isService {
 		table = a.ofServices
@@ -141,4 +144,34 @@ func (a *Answers) hasSeenService(domain string, now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return isRecent(a.lastByService[domain], now)
+}
+
+// pushPorts are those on which phones and devices wait for their vendors' messages. The list is read-only.
+var pushPorts = []uint16{1883, 1884, 5222, 5223, 5228, 5671, 8883, 8884, 8886}
+
+// SupportsName reports whether to believe the name that a client has given for a server, as in a TLS handshake. The
+// client can give any name, so DNS must have given the server's address, unless the sensor may have missed that.
+func (a *Answers) SupportsName(name string, server netip.AddrPort, now time.Time) bool {
+	name = strings.TrimSuffix(strings.ToLower(name), ".")
+	if a.findOrigin(server.Addr(), now) != originUnknown {
+		return name != ""
+	}
+	suffix, isOfRegistry := publicsuffix.PublicSuffix(name)
+	if !IsDomain(name) || !isOfRegistry && !strings.Contains(suffix, ".") {
+		return false
+	}
+	domain := registeredDomain(name)
+	isUsualPort := slices.Contains(usualPorts, server.Port()) || slices.Contains(pushPorts, server.Port())
+	// The answers for rented names are not recorded. Vendors rent from listed hosting providers too.
+	if isRentedName(name, domain) {
+		return isUsualPort && !isOfRegistry
+	}
+	return (isUsualPort || isServiceName(name, domain)) && !a.hasSeenAllAnswers(now)
+}
+
+// hasSeenAllAnswers reports whether the sensor has seen DNS for as long as programs keep an address.
+func (a *Answers) hasSeenAllAnswers(now time.Time) bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.last.Sub(a.first) >= answerTTL && now.Sub(a.last) < time.Hour
 }

@@ -154,7 +154,7 @@ techniques: [T1021.002, T1570]
 by: [source.ip, destination.ip]
 steps:
 - match:
-    opened: {fengsui.smb.command: [SMB2_COMMAND_CREATE, SMB1_COMMAND_NT_CREATE_ANDX]}
+    opened: {fengsui.smb.command: [SMB2_COMMAND_CREATE, SMB1_COMMAND_NT_CREATE_ANDX, SMB1_COMMAND_OPEN_ANDX]}
     # The share is unknown if the connection is older than the capture.
     pipes: [{fengsui.smb.share|endswith: IPC$}, {fengsui.smb.share: null}]
     named:
@@ -177,7 +177,7 @@ by: [source.ip]
 quiet: 24h
 steps:
 - match:
-    opened: {fengsui.smb.command: [SMB2_COMMAND_CREATE, SMB1_COMMAND_NT_CREATE_ANDX]}
+    opened: {fengsui.smb.command: [SMB2_COMMAND_CREATE, SMB1_COMMAND_NT_CREATE_ANDX, SMB1_COMMAND_OPEN_ANDX]}
     pipes: [{fengsui.smb.share|endswith: IPC$}, {fengsui.smb.share: null}]
     named: {fengsui.smb.filename|re|i: '^\\?(pipe\\)?((psexe|paexec|csexec|ahexec|winexe)[\w-]*|pshost\.\d+\..*|[^\\]+[_-]std(in|out|err)\w*)$'}
     condition: opened and pipes and named

@@ -206,17 +206,21 @@ steps:
     hash:
     - {fengsui.dcerpc.req.stub_data_size|gte: 56, fengsui.dcerpc.req.stub_data_size|lte: 535}
     - {fengsui.smb.dcerpc.req.stub_data_size|gte: 56, fengsui.smb.dcerpc.req.stub_data_size|lte: 535}
-    # If the bind was not seen, a reset is known by its number and by the fixed sizes of the request and the answer.
+    # If the bind was not seen, a call is known by its number and by the sizes of the request and the answer.
     unbound:
-    - fengsui.dcerpc.interfaces.uuid|exists: false
-      fengsui.dcerpc.opnum: [37, 58]
-      fengsui.dcerpc.req.stub_data_size: &resetSizes [57, 59, 539, 541, 555, 557]
-      fengsui.dcerpc.res.stub_data_size: 4
-    - fengsui.smb.dcerpc.interfaces.uuid|exists: false
-      fengsui.smb.dcerpc.opnum: [37, 58]
-      fengsui.smb.dcerpc.req.stub_data_size: *resetSizes
-      fengsui.smb.dcerpc.res.stub_data_size: 4
-    condition: (set and hash) or unbound
+    - {fengsui.dcerpc.interfaces.uuid|exists: false, fengsui.dcerpc.res.stub_data_size: 4}
+    - {fengsui.smb.dcerpc.interfaces.uuid|exists: false, fengsui.smb.dcerpc.res.stub_data_size: 4}
+    reset:
+    # These set a hash or a password alone, in NDR or NDR64.
+    - {fengsui.dcerpc.opnum: [37, 58], fengsui.dcerpc.req.stub_data_size: &resetSizes [57, 59, 67, 539, 541, 549, 555, 557, 565]}
+    - {fengsui.smb.dcerpc.opnum: [37, 58], fengsui.smb.dcerpc.req.stub_data_size: *resetSizes}
+    # These set a password together with all other attributes.
+    - {fengsui.dcerpc.opnum: [37, 58], fengsui.dcerpc.req.stub_data_size|gte: 720, fengsui.dcerpc.req.stub_data_size|lte: 1100}
+    - {fengsui.smb.dcerpc.opnum: [37, 58], fengsui.smb.dcerpc.req.stub_data_size|gte: 720, fengsui.smb.dcerpc.req.stub_data_size|lte: 1100}
+    # These change a password with two to six hashes.
+    - {fengsui.dcerpc.opnum: 38, fengsui.dcerpc.req.stub_data_size: &changeSizes [92, 108, 124, 128, 140, 144, 156, 160, 176, 192]}
+    - {fengsui.smb.dcerpc.opnum: 38, fengsui.smb.dcerpc.req.stub_data_size: *changeSizes}
+    condition: (set and hash) or (unbound and reset)
   habit: {of: destination.ip, learn_days: 0, remember: 1024}
 ---
 scenario: replication-new-source

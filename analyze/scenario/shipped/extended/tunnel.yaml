@@ -95,11 +95,12 @@ by: [source.ip, destination.ip]
 quiet: 24h
 steps:
 - match:
-    driven: &driven {fengsui.tunnel.sign: [driven, standby], destination.domain: null}
+    driven: {fengsui.tunnel.sign: [driven, standby]}
     # A driven connection has an inner protocol if every request and answer has the frames of industrial control.
     industrial: &industrial {fengsui.tunnel.inner|exists: true}
     registered: {destination.port: [102, 502, 2404, 4059, 4712, 4840, 5007, 5094, 9600, 11740, 20000, 44818, 48898]}
     condition: driven and not (industrial and registered)
+  request: unproven-name
   direction: outbound
 ---
 # Management servers drive their agents too, so each server is reported once a week, however many hosts it has.
@@ -113,7 +114,7 @@ by: [destination.ip, destination.port]
 quiet: 168h
 steps:
 - match:
-    driven: *driven
+    driven: &driven {fengsui.tunnel.sign: [driven, standby], destination.domain: null}
     industrial: *industrial
     condition: driven and not industrial
   direction: internal
