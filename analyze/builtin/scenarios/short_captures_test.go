@@ -159,7 +159,8 @@ func TestPasswordResetsWithoutTheirBind(t *testing.T) {
 		},
 		"an SMB 2 write": func(request, response string) []string {
 			return slices.Concat(
-				exchangeSMB2(9, little16(49)+little16(112)+size(request)+zeroBytes(8)+handle+zeroBytes(16)+request, little32(17)+zeroBytes(12)),
+				exchangeSMB2(9, little16(49)+little16(112)+size(request)+zeroBytes(8)+handle+zeroBytes(16)+request,
+					little32(17)+zeroBytes(12)),
 				exchangeSMB2(8, little32(49)+little32(4280)+zeroBytes(8)+handle+zeroBytes(17),
 					little16(17)+little16(80)+size(response)+zeroBytes(8)+response))
 		},
