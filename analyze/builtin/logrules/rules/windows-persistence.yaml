@@ -277,7 +277,9 @@ detection:
   - {Key|endswith: \clsid\\*\treatas\(default), Program: [reg, regedit, powershell, pwsh, wscript, cscript]}
   - {Key|startswith: hkcu\, Key|endswith: \treatas\(default), ProgramPath|contains: [\temp\, \users\public\, \downloads\, \desktop\]}
   - {Key|contains: \typelib\, Value|startswith: 'script:'}
-  condition: (server and stray) or redirected
+  # An empty server runs nothing. It is the usual way to switch off the new context menu of Windows 11.
+  empty: {Value: [null, '', (empty)]}
+  condition: (server and stray and not empty) or redirected
 ---
 name: windows-netsh-helper
 title: A helper library was added to netsh
