@@ -180,9 +180,7 @@ func (f *Finding) Alert() *alert.Alert {
 	}
 	f.Rule.labelCommunity(a)
 	a.SetLabel(alert.LabelAlsoMatched, f.alsoMatched...)
-	if f.Match == nil && f.Event != nil {
-		exception.ReadEvent(f.Event).LabelAlert(a)
-	}
+	f.labelDetails(a)
 	// Match is set only for a correlation rule.
 	if m := f.Match; m != nil {
 		// The alert of a correlation describes the whole group, not only the event that completed it.
@@ -258,4 +256,17 @@ func eventText(e *event.Event) string {
 // sourceText names a rule's log source, such as "windows process_creation".
 func sourceText(s rule.Source) string {
 	return strings.Join(strings.Fields(s.Product+" "+s.Category+" "+s.Service), " ")
+}
+
+// labelDetails adds the details by which the finding's alert can be excepted.
+func (f *Finding) labelDetails(a *alert.Alert) {
+	switch {
+	case f.Event == nil:
+	case f.Match == nil:
+		exception.ReadEvent(f.Event).LabelAlert(a)
+	// A sum comes from one process tree or script, whose steps run different programs.
+	case f.Rule.Window.Sum != "":
+		details := exception.ReadEvent(f.Event)
+		exception.Details{Parent: details.Parent, Account: details.Account}.LabelAlert(a)
+	}
 }
