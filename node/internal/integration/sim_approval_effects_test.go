@@ -27,7 +27,7 @@ var operationsWithoutApproval = strings.Fields(strings.Join([]string{
 	`cancel-question case-advice check-host-files check-policy check-rule check-website defer-question
 	draft-sigma-rule export-assets export-audit export-compliance export-persons export-records export-units
 	hunt-indicator hunt-sigma-rule intel-cloud intel-export intel-lookup judge-specimen judge-url
-	make-windows-bundle preview-false-alarm preview-incident-closure preview-policy propose-incident query
+	make-windows-bundle preview-false-alarm preview-incident-closure preview-policy propose-incident query complete-query
 	retest-weakness run-chart run-dashboard run-hunt search-data-source selftest study-plan take-profile test-call trace
 	translate try-linkage-device try-rule upload-host-files verify-detection`,
 	// It concerns logins, or the caller's own account.

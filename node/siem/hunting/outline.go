@@ -45,8 +45,8 @@ func readOutline(store, expr string) outline {
 	}
 	o := outline{text: s.Text(), filter: s.FilterText, isOr: s.Filter.Kind == logsql.KindOr}
 	for _, pipe := range s.Pipes {
-		if stage := pipe.Describe(); stage.Name == "stats" {
-			o.setStats(stage)
+		if parsed := pipe.Describe(); parsed.Name == "stats" {
+			o.setStats(parsed)
 			break
 		}
 		o.rowPipes = append(o.rowPipes, pipe.Text)
@@ -54,7 +54,7 @@ func readOutline(store, expr string) outline {
 	return o
 }
 
-func (o *outline) setStats(stats logsql.Stage) {
+func (o *outline) setStats(stats logsql.ParsedPipe) {
 	o.hasStats = true
 	for _, key := range stats.Keys {
 		o.groups = append(o.groups, group{field: resultField(key.Name), bucket: key.Bucket})

@@ -17,9 +17,9 @@ type count struct {
 }
 
 // readCount reads the pipes "stats by (…) count() as n" and "filter n:>K". It returns nil if there are no pipes.
-func readCount(pipes []logsql.Stage) (*count, error) {
+func readCount(pipes []logsql.ParsedPipe) (*count, error) {
 	// The order of rows does not matter to a rule, unless their number is limited.
-	pipes = slices.DeleteFunc(slices.Clone(pipes), func(pipe logsql.Stage) bool {
+	pipes = slices.DeleteFunc(slices.Clone(pipes), func(pipe logsql.ParsedPipe) bool {
 		return strings.HasPrefix(pipe.Text, "sort by (") && strings.HasSuffix(strings.TrimSuffix(pipe.Text, " desc"), ")")
 	})
 	if len(pipes) == 0 {
@@ -66,7 +66,7 @@ func (c *count) fields() []string {
 }
 
 // readStats reads a pipe that counts. It returns nil for any other pipe.
-func readStats(pipe logsql.Stage) (c *count, resultName string) {
+func readStats(pipe logsql.ParsedPipe) (c *count, resultName string) {
 	if len(pipe.Functions) != 1 {
 		return nil, ""
 	}
@@ -89,7 +89,7 @@ func readStats(pipe logsql.Stage) (c *count, resultName string) {
 	return c, f.Result
 }
 
-func unsupportedPipe(pipe logsql.Stage) error {
+func unsupportedPipe(pipe logsql.ParsedPipe) error {
 	return api.Problemf(api.CodeBadRequest, "end the search like this: | stats by (source.ip) count() n | filter n:>20",
 		"a rule cannot express the term %.200s", "| "+pipe.Text)
 }

@@ -13,13 +13,13 @@ import (
 const anyField = "*"
 
 // splitSearch returns the terms that a valid search requires of an event, and the pipes that remain.
-func splitSearch(expansion logsql.Expansion) (terms []*logsql.Node, pipes []logsql.Stage) {
+func splitSearch(expansion logsql.Expansion) (terms []*logsql.Node, pipes []logsql.ParsedPipe) {
 	root := &logsql.Node{Kind: logsql.KindAnd, Parts: []*logsql.Node{simplify(expansion.Filter, anyField)}}
 	for _, pipe := range expansion.Search.Pipes {
-		if stage := pipe.Describe(); stage.Filter != nil && len(pipes) == 0 {
-			root.Parts = append(root.Parts, simplify(stage.Filter, "message"))
+		if parsed := pipe.Describe(); parsed.Filter != nil && len(pipes) == 0 {
+			root.Parts = append(root.Parts, simplify(parsed.Filter, "message"))
 		} else {
-			pipes = append(pipes, stage)
+			pipes = append(pipes, parsed)
 		}
 	}
 	root = simplify(root, anyField)

@@ -16,8 +16,8 @@ type Pipe struct {
 	inputOffset func(offset int) int
 }
 
-// Stage is the structure of a valid pipe.
-type Stage struct {
+// ParsedPipe is the structure of a valid pipe.
+type ParsedPipe struct {
 	Name      string     // the engine's name, such as "filter" for "where"
 	Text      string     // as the engine prints it
 	Keys      []Key      // of stats
@@ -26,30 +26,30 @@ type Stage struct {
 }
 
 // Describe returns the structure of the pipe. It has no name if the pipe is invalid.
-func (p Pipe) Describe() Stage {
+func (p Pipe) Describe() ParsedPipe {
 	pipe, err := normalizePipe(p.Text)
 	if err != nil {
-		return Stage{Text: p.Text}
+		return ParsedPipe{Text: p.Text}
 	}
-	stage := Stage{Name: pipe.tokens[0].text, Text: pipe.src}
+	parsed := ParsedPipe{Name: pipe.tokens[0].text, Text: pipe.src}
 	rest := pipe.from(1)
-	switch stage.Name {
+	switch parsed.Name {
 	case "filter":
 		if s, err := readPlain(rest.text()); err == nil {
-			stage.Filter = s.Filter
+			parsed.Filter = s.Filter
 		}
 	case "stats":
 		if rest.startsWith("by") {
 			var keys phrase
 			keys, rest = rest.cutParentheses()
-			stage.Keys = parseKeyList(keys)
+			parsed.Keys = parseKeyList(keys)
 		}
 		for _, entry := range rest.split(",") {
 			function, _ := parseFunction(entry) // the error only says that its results cannot be merged
-			stage.Functions = append(stage.Functions, function)
+			parsed.Functions = append(parsed.Functions, function)
 		}
 	}
-	return stage
+	return parsed
 }
 
 func (p *parser) parsePipes() (pipes []Pipe, err error) {
