@@ -33,9 +33,11 @@ detection:
   command:
   - {Tool: [usermod, useradd], Command|re: ' (-\w*[gG]|--groups|--gid)[ =](\S+,)?(sudo|wheel|root|0)(,| |$)'}
   - {Tool: gpasswd, Arguments|all: [-a], Arguments: [sudo, wheel, root]}
-  # Provisioning scripts do the same.
-  unscripted: [{Origin: [web_server, database, application]}, {Origin: person, fengsui.process.run_by: [null, stray_code]}]
-  condition: (joined and added) or audited or (command and unscripted)
+  # Provisioning scripts, in shell or in Python, run the same commands. The records above report the change whoever makes it.
+  untrusted: [{Origin: [web_server, database, application]}, {Origin: person, fengsui.process.run_by: stray_code}]
+  typed: {Origin: person, fengsui.process.run_by: null}
+  interpreted: {ParentKind: interpreter}
+  condition: (joined and added) or audited or (command and (untrusted or (typed and not interpreted)))
 ---
 name: linux-service-account-opened
 title: The account of a service was given a shell, or logged in
