@@ -63,7 +63,7 @@ func checkRangeEnd(name string, kind uservalue.Kind, textOf func(name string) st
 func NormalizeBody(body []byte, schema *huma.Schema, schemas huma.Registry, now time.Time) ([]byte, error) {
 	value, err := fastjson.ParseBytes(body)
 	if err != nil {
-		return nil, fmt.Errorf("read the body as JSON: %v", err)
+		return nil, fmt.Errorf("read the body as JSON: %w", err)
 	}
 	n := bodyNormalizer{schemas: schemas, now: now}
 	if err := n.walk(schema, value); err != nil || !n.isChanged {
