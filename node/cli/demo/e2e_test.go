@@ -43,6 +43,7 @@ func TestMain(m *testing.M) {
 // patience bounds every wait of these tests; it is long because the machine may be busy with other things.
 const patience = 6 * time.Minute
 
+// long marks a test that runs a whole demo. These run one at a time, because each fills two cores under the race detector.
 func long(t *testing.T) {
 	t.Helper()
 	if testing.Short() {
@@ -445,7 +446,6 @@ func checkWire(t *testing.T, name string) {
 // TestInterruptedDemoLeavesNothing ends the demo in the middle, politely and not.
 func TestInterruptedDemoLeavesNothing(t *testing.T) {
 	long(t)
-	t.Parallel()
 	f := func(name string, sig syscall.Signal, wantCode int, wantDir bool) {
 		t.Run(name, func(t *testing.T) {
 			p := launch(t, nil, "", "--json")
@@ -483,7 +483,6 @@ func TestInterruptedDemoLeavesNothing(t *testing.T) {
 func TestDeadChildIsNamed(t *testing.T) {
 	testenv.Programs(t, "pgrep")
 	long(t)
-	t.Parallel()
 	p := launch(t, nil, "", "--json")
 	dir, _ := p.step("start")["dir"].(string)
 	out, err := exec.Command("pgrep", "-f", dir+"/440111-n1").Output()

@@ -24,7 +24,6 @@ import (
 // TestWhatAVisitorGets looks at one demo that keeps running.
 func TestWhatAVisitorGets(t *testing.T) {
 	long(t)
-	t.Parallel()
 	p := launch(t, nil, "", "--small", "--bare", "--cities", "2", "--lang", "zh")
 	text := p.readUntil("Ctrl-C")
 	dir := text[strings.LastIndexByte(text, ' ')+1:]
@@ -110,9 +109,9 @@ func checkSetup(t *testing.T, c *api.Client) {
 func awaitHealthyTree(t *testing.T, province *api.Client) {
 	var problemsOf func(api.TopologySite) []api.SiteProblem
 	problemsOf = func(site api.TopologySite) []api.SiteProblem {
-		// A full disk degrades a site too, which is not the demo's doing.
+		// A full disk degrades a site too, which is not the demo's doing. Nor is a year whose holidays are not yet shipped.
 		problems := slices.DeleteFunc(site.Health.Problems, func(p api.SiteProblem) bool {
-			return p.Level == api.SiteDegraded && p.ID != sitehealth.BlockLists
+			return p.Level == api.SiteDegraded && p.ID != sitehealth.BlockLists || p.Code == "calendar.missing"
 		})
 		for _, child := range site.Children {
 			problems = append(problems, problemsOf(child)...)
