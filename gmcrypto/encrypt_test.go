@@ -9,6 +9,7 @@ import (
 	"testing"
 	"testing/cryptotest"
 
+	"github.com/emmansun/gmsm/sm2"
 	tjsm2 "github.com/tjfoc/gmsm/sm2"
 
 	"fengsui/internal/testenv"
@@ -87,4 +88,16 @@ func TestZeroKeyStreamIsRefused(t *testing.T) {
 		}
 		return
 	}
+}
+
+// multiplyPoint multiplies a point of the curve by the private key. Both points are x followed by y.
+func multiplyPoint(key *sm2.PrivateKey, point []byte) []byte {
+	x := new(big.Int).SetBytes(point[:scalarSize])
+	y := new(big.Int).SetBytes(point[scalarSize:])
+	//nolint:staticcheck // The replacement, ECDH, does not return y.
+	x, y = key.ScalarMult(x, y, key.D.FillBytes(make([]byte, scalarSize)))
+	product := make([]byte, 2*scalarSize)
+	x.FillBytes(product[:scalarSize])
+	y.FillBytes(product[scalarSize:])
+	return product
 }

@@ -55,12 +55,16 @@ type softwareHolder struct{ k *PrivateKey }
 func (softwareHolder) Module() string { return "" }
 
 func (s softwareHolder) Sign(identity, msg []byte) ([]byte, error) {
-	// The option true selects standard SM2 signing, which takes the whole message and hashes it with the identity.
-	return s.k.key.Sign(rand.Reader, msg, sm2.NewSM2SignerOption(true, identity))
+	// The library would refuse to hash an empty message itself.
+	digest, err := sm2.CalculateSM2Hash(s.k.pub.key, msg, identity)
+	if err != nil {
+		return nil, err
+	}
+	return sm2.SignASN1(rand.Reader, s.k.key, digest, nil)
 }
 
 func (s softwareHolder) Decrypt(ciphertext []byte) ([]byte, error) {
-	return decryptSM2(s.k.key, ciphertext)
+	return sm2.Decrypt(s.k.key, ciphertext)
 }
 
 func (s softwareHolder) Agree(

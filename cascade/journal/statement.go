@@ -108,6 +108,15 @@ func (s Statement) Sign(by Signer) (*Signed, error) {
 // For a grant or a receipt, Verify accepts as the signer any site whose tier, its level in the hierarchy of sites, is
 // above the origin's. Only the topology shows whether that site really was the origin's parent.
 func (s *Signed) Verify(trust Verifier) error {
+	return s.VerifyWith(trust, func(signer identity.Peer, label gmcrypto.Label, message, signature []byte) error {
+		return signer.Key.Verify(label, message, signature)
+	})
+}
+
+// VerifyWith is like Verify, but leaves the check of the signature itself to verify.
+func (s *Signed) VerifyWith(
+	trust Verifier, verify func(signer identity.Peer, label gmcrypto.Label, message, signature []byte) error,
+) error {
 	chain := make([]*identity.Certificate, 0, len(s.Chain))
 	for i, der := range s.Chain {
 		c, err := identity.ParseDER(der)
@@ -128,7 +137,7 @@ func (s *Signed) Verify(trust Verifier) error {
 		return fmt.Errorf("%s is not authorized to make statements about %s", s.By, s.Lane)
 	}
 	digest := gmcrypto.SM3(s.bytes())
-	if err := peer.Key.Verify(signatureLabels[s.Kind], digest[:], s.Signature); err != nil {
+	if err := verify(peer, signatureLabels[s.Kind], digest[:], s.Signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", s.By, err)
 	}
 	return nil

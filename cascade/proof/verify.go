@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 )
 
@@ -143,7 +144,8 @@ func (f *frameReader) hash() (h journal.Hash) {
 // digest is the running hash of all frames so far. ended is set once the end frame has been read.
 type verifier struct {
 	Report
-	trust journal.Verifier
+	trust      journal.Verifier
+	signatures crosscheck.Batch
 	// signed heads and receipts that have not yet been matched to a batch or a gap
 	unmatched map[journal.Stream]map[chainPoint][]*journal.Signed
 	grants    map[journal.Hash]*journal.Signed
@@ -203,7 +205,14 @@ func Verify(r io.Reader, root *gmcrypto.Fingerprint) (*Report, error) {
 	if !v.ended {
 		return nil, errors.New("the export is cut short: it has no end")
 	}
-	return v.finish()
+	report, err := v.finish()
+	if report == nil {
+		return nil, err
+	}
+	if err := v.signatures.Flush(); err != nil {
+		return nil, err
+	}
+	return report, err
 }
 
 func (v *verifier) verifyFrame(kind byte, b []byte) error {
@@ -299,7 +308,7 @@ func (v *verifier) verifySignature(s *journal.Signed) error {
 		v.Root = top.Fingerprint()
 		v.trust = identity.NewPinned(v.Root)
 	}
-	if err := s.Verify(v.trust); err != nil {
+	if err := s.VerifyWith(v.trust, v.signatures.Add); err != nil {
 		return fmt.Errorf("what %s signed: %w", s.By, err)
 	}
 	v.hasSignature = true

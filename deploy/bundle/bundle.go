@@ -14,6 +14,7 @@ import (
 	"github.com/klauspost/compress/zstd"
 
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/internal/lazyregexp"
 )
 
@@ -119,7 +120,7 @@ func readFrame(
 	if err != nil {
 		return signer, 0, err
 	}
-	return key.Fingerprint(), prefixBytes + int64(len(frameBody)), key.Verify(label, manifest, signature)
+	return key.Fingerprint(), prefixBytes + int64(len(frameBody)), crosscheck.Verify(key, label, manifest, signature)
 }
 
 // CheckFolder is the folder of a bundle, and of an installed package below /usr, that holds the builds of fengsui-check.

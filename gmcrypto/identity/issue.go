@@ -2,7 +2,6 @@ package identity
 
 import (
 	"crypto/rand"
-	"crypto/x509"
 	"errors"
 	"fmt"
 	"math/big"
@@ -111,7 +110,7 @@ func checkIssuer(ca *gmcrypto.PrivateKey, caCert *Certificate) error {
 
 func newTemplate(
 	sub subject, display string, pub *gmcrypto.PublicKey, from time.Time, valid time.Duration,
-) (*x509.Certificate, error) {
+) (*smx509.Certificate, error) {
 	if err := sub.check(); err != nil {
 		return nil, err
 	}
@@ -130,7 +129,7 @@ func newTemplate(
 	}
 	serial[0] = serial[0]&0x7f | 0x40 // positive, and of fixed length
 	from = from.UTC().Truncate(time.Second)
-	template := &x509.Certificate{
+	template := &smx509.Certificate{
 		SerialNumber:          new(big.Int).SetBytes(serial),
 		Subject:               sub.name(display),
 		NotBefore:             from,
@@ -150,7 +149,7 @@ func newTemplate(
 }
 
 func issue(
-	template *x509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey,
+	template *smx509.Certificate, caCert *Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey,
 ) (*Certificate, error) {
 	if end := caCert.NotAfter(); template.NotAfter.After(end) {
 		template.NotAfter = end
@@ -159,12 +158,12 @@ func issue(
 		return nil, fmt.Errorf("issue %s: %w: the authority ends at %s", template.URIs[0], ErrExpired,
 			caCert.NotAfter().Format(time.RFC3339))
 	}
-	return sign(template, caCert.x.ToX509(), pub, ca)
+	return sign(template, caCert.x, pub, ca)
 }
 
 // sign creates the certificate, then parses and verifies it, so that a faulty signature is never released and every
 // issued certificate fits the profile.
-func sign(template, parent *x509.Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey) (*Certificate, error) {
+func sign(template, parent *smx509.Certificate, pub *gmcrypto.PublicKey, ca *gmcrypto.PrivateKey) (*Certificate, error) {
 	der, err := smx509.CreateCertificate(rand.Reader, template, parent, pub.SM2(), ca.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("sign %s: %w", template.URIs[0], err)
@@ -173,7 +172,7 @@ func sign(template, parent *x509.Certificate, pub *gmcrypto.PublicKey, ca *gmcry
 	if err != nil {
 		return nil, fmt.Errorf("sign %s: %w", template.URIs[0], err)
 	}
-	signer := (*smx509.Certificate)(parent)
+	signer := parent
 	if parent == template {
 		signer = c.x
 	}

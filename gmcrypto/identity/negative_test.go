@@ -4,7 +4,6 @@ import (
 	"crypto/ecdsa"
 	"crypto/elliptic"
 	"crypto/rand"
-	"crypto/x509"
 	"crypto/x509/pkix"
 	"errors"
 	"math/big"
@@ -22,7 +21,7 @@ import (
 
 // forge signs whatever template it is given: what a rogue authority, or another
 // program, might send.
-func forge(t *testing.T, tmpl, parent *x509.Certificate, pub any, key any) []byte {
+func forge(t *testing.T, tmpl, parent *smx509.Certificate, pub any, key any) []byte {
 	t.Helper()
 	der, err := smx509.CreateCertificate(rand.Reader, tmpl, parent, pub, key)
 	if err != nil {
@@ -32,7 +31,7 @@ func forge(t *testing.T, tmpl, parent *x509.Certificate, pub any, key any) []byt
 }
 
 // nodeTemplate is a template that fits the profile, to be spoilt by a test.
-func nodeTemplate(t *testing.T, pub *gmcrypto.PublicKey) *x509.Certificate {
+func nodeTemplate(t *testing.T, pub *gmcrypto.PublicKey) *smx509.Certificate {
 	t.Helper()
 	tmpl, err := newTemplate(subject{role: RoleNode, site: "440106", node: "n1"}, "", pub, testDay, testYear)
 	if err != nil {
@@ -41,7 +40,7 @@ func nodeTemplate(t *testing.T, pub *gmcrypto.PublicKey) *x509.Certificate {
 	return tmpl
 }
 
-func siteTemplate(t *testing.T, site Site, pub *gmcrypto.PublicKey, pathLen int) *x509.Certificate {
+func siteTemplate(t *testing.T, site Site, pub *gmcrypto.PublicKey, pathLen int) *smx509.Certificate {
 	t.Helper()
 	tmpl, err := newTemplate(subject{role: RoleSite, site: site}, "", pub, testDay, testYear)
 	if err != nil {
@@ -63,18 +62,18 @@ func mustURL(t *testing.T, s string) *url.URL {
 // Certificates that no chain may hold: refused when they are read.
 func TestParseRefusesSpoilt(t *testing.T) {
 	h := newHouse(t)
-	f := func(name string, want error, spoil func(*x509.Certificate)) {
+	f := func(name string, want error, spoil func(*smx509.Certificate)) {
 		t.Helper()
 		tmpl := nodeTemplate(t, h.nodeKey.Public())
 		spoil(tmpl)
-		der := forge(t, tmpl, h.county.x.ToX509(), h.nodeKey.Public().SM2(), h.countyKey.SM2())
+		der := forge(t, tmpl, h.county.x, h.nodeKey.Public().SM2(), h.countyKey.SM2())
 		if c, err := ParseDER(der); !errors.Is(err, want) || (c == nil) != (want != nil) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
 	}
-	f("nothing spoilt", nil, func(*x509.Certificate) {})
-	names := func(uris ...string) func(*x509.Certificate) {
-		return func(c *x509.Certificate) {
+	f("nothing spoilt", nil, func(*smx509.Certificate) {})
+	names := func(uris ...string) func(*smx509.Certificate) {
+		return func(c *smx509.Certificate) {
 			c.URIs = nil
 			for _, u := range uris {
 				c.URIs = append(c.URIs, mustURL(t, u))
@@ -90,40 +89,40 @@ func TestParseRefusesSpoilt(t *testing.T) {
 	f("bad node", ErrMalformed, names("fengsui:node:440106:N1"))
 	f("query", ErrMalformed, names("fengsui:node:440106:n1?x=1"))
 	f("fragment", ErrMalformed, names("fengsui:node:440106:n1#x"))
-	f("upper-case scheme", ErrMalformed, func(c *x509.Certificate) {
+	f("upper-case scheme", ErrMalformed, func(c *smx509.Certificate) {
 		c.URIs = nil
 		c.ExtraExtensions = []pkix.Extension{sanExtension("FENGSUI:node:440106:n1")}
 	})
 	f("escaped", ErrMalformed, names("fengsui:node:440106:n%31"))
-	f("common name differs", ErrMalformed, func(c *x509.Certificate) { c.Subject.CommonName = "440106/n2" })
-	f("unprintable organisation", ErrMalformed, func(c *x509.Certificate) {
+	f("common name differs", ErrMalformed, func(c *smx509.Certificate) { c.Subject.CommonName = "440106/n2" })
+	f("unprintable organisation", ErrMalformed, func(c *smx509.Certificate) {
 		c.Subject.Organization = []string{"a\x07b"}
 	})
-	f("DNS name too", ErrMalformed, func(c *x509.Certificate) { c.DNSNames = []string{"example.org"} })
-	f("address too", ErrMalformed, func(c *x509.Certificate) { c.IPAddresses = []net.IP{net.IPv4(1, 2, 3, 4)} })
-	f("mail address too", ErrMalformed, func(c *x509.Certificate) { c.EmailAddresses = []string{"a@b"} })
-	f("node that signs", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage |= x509.KeyUsageCertSign })
-	f("node as authority", ErrKeyUsage, func(c *x509.Certificate) { c.IsCA = true })
-	f("node without key agreement", ErrKeyUsage, func(c *x509.Certificate) {
-		c.KeyUsage = x509.KeyUsageDigitalSignature
+	f("DNS name too", ErrMalformed, func(c *smx509.Certificate) { c.DNSNames = []string{"example.org"} })
+	f("address too", ErrMalformed, func(c *smx509.Certificate) { c.IPAddresses = []net.IP{net.IPv4(1, 2, 3, 4)} })
+	f("mail address too", ErrMalformed, func(c *smx509.Certificate) { c.EmailAddresses = []string{"a@b"} })
+	f("node that signs", ErrKeyUsage, func(c *smx509.Certificate) { c.KeyUsage |= smx509.KeyUsageCertSign })
+	f("node as authority", ErrKeyUsage, func(c *smx509.Certificate) { c.IsCA = true })
+	f("node without key agreement", ErrKeyUsage, func(c *smx509.Certificate) {
+		c.KeyUsage = smx509.KeyUsageDigitalSignature
 	})
-	f("no key usage", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage = 0 })
-	f("no basic constraints", ErrKeyUsage, func(c *x509.Certificate) { c.BasicConstraintsValid = false })
-	f("other key's identifier", ErrMalformed, func(c *x509.Certificate) { c.SubjectKeyId = keyID(h.rootKey.Public()) })
-	f("ends before it begins", ErrMalformed, func(c *x509.Certificate) { c.NotAfter = c.NotBefore.Add(-time.Second) })
-	f("no time at all", ErrMalformed, func(c *x509.Certificate) { c.NotAfter = c.NotBefore })
-	f("serial zero", ErrMalformed, func(c *x509.Certificate) { c.SerialNumber = new(big.Int) })
-	f("long serial", ErrMalformed, func(c *x509.Certificate) { c.SerialNumber = new(big.Int).Lsh(big.NewInt(1), 170) })
-	f("unknown critical extension", ErrMalformed, func(c *x509.Certificate) {
+	f("no key usage", ErrKeyUsage, func(c *smx509.Certificate) { c.KeyUsage = 0 })
+	f("no basic constraints", ErrKeyUsage, func(c *smx509.Certificate) { c.BasicConstraintsValid = false })
+	f("other key's identifier", ErrMalformed, func(c *smx509.Certificate) { c.SubjectKeyId = keyID(h.rootKey.Public()) })
+	f("ends before it begins", ErrMalformed, func(c *smx509.Certificate) { c.NotAfter = c.NotBefore.Add(-time.Second) })
+	f("no time at all", ErrMalformed, func(c *smx509.Certificate) { c.NotAfter = c.NotBefore })
+	f("serial zero", ErrMalformed, func(c *smx509.Certificate) { c.SerialNumber = new(big.Int) })
+	f("long serial", ErrMalformed, func(c *smx509.Certificate) { c.SerialNumber = new(big.Int).Lsh(big.NewInt(1), 170) })
+	f("unknown critical extension", ErrMalformed, func(c *smx509.Certificate) {
 		c.ExtraExtensions = []pkix.Extension{{Id: []int{1, 2, 3, 4}, Critical: true, Value: []byte{5, 0}}}
 	})
-	f("name constraints", ErrMalformed, func(c *x509.Certificate) {
+	f("name constraints", ErrMalformed, func(c *smx509.Certificate) {
 		c.ExtraExtensions = []pkix.Extension{{Id: []int{2, 5, 29, 36}, Critical: true, Value: []byte{5, 0}}}
 	})
-	f("too large", ErrMalformed, func(c *x509.Certificate) {
+	f("too large", ErrMalformed, func(c *smx509.Certificate) {
 		c.ExtraExtensions = []pkix.Extension{{Id: []int{1, 2, 3, 4}, Value: make([]byte, CertificateBytesMax)}}
 	})
-	f("guest of another issuer", ErrMalformed, func(c *x509.Certificate) {
+	f("guest of another issuer", ErrMalformed, func(c *smx509.Certificate) {
 		c.URIs = []*url.URL{mustURL(t, "fengsui:guest:440106:n1")}
 	})
 }
@@ -135,21 +134,21 @@ func sanExtension(uri string) pkix.Extension {
 
 func TestParseRefusesAuthorities(t *testing.T) {
 	h := newHouse(t)
-	f := func(name string, want error, spoil func(*x509.Certificate)) {
+	f := func(name string, want error, spoil func(*smx509.Certificate)) {
 		t.Helper()
 		tmpl := siteTemplate(t, "440106", h.countyKey.Public(), 3)
 		spoil(tmpl)
-		der := forge(t, tmpl, h.city.x.ToX509(), h.countyKey.Public().SM2(), h.cityKey.SM2())
+		der := forge(t, tmpl, h.city.x, h.countyKey.Public().SM2(), h.cityKey.SM2())
 		if _, err := ParseDER(der); !errors.Is(err, want) {
 			t.Errorf("%s: %v, want %v", name, err, want)
 		}
 	}
-	f("nothing spoilt", nil, func(*x509.Certificate) {})
-	f("no path length", ErrMalformed, func(c *x509.Certificate) { c.MaxPathLen = -1 })
-	f("long path", ErrMalformed, func(c *x509.Certificate) { c.MaxPathLen = pathLengthMax + 1 })
-	f("not an authority", ErrKeyUsage, func(c *x509.Certificate) { c.IsCA, c.MaxPathLen = false, -1 })
-	f("key agreement", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage |= x509.KeyUsageKeyAgreement })
-	f("no documents", ErrKeyUsage, func(c *x509.Certificate) { c.KeyUsage = x509.KeyUsageCertSign })
+	f("nothing spoilt", nil, func(*smx509.Certificate) {})
+	f("no path length", ErrMalformed, func(c *smx509.Certificate) { c.MaxPathLen = -1 })
+	f("long path", ErrMalformed, func(c *smx509.Certificate) { c.MaxPathLen = pathLengthMax + 1 })
+	f("not an authority", ErrKeyUsage, func(c *smx509.Certificate) { c.IsCA, c.MaxPathLen = false, -1 })
+	f("key agreement", ErrKeyUsage, func(c *smx509.Certificate) { c.KeyUsage |= smx509.KeyUsageKeyAgreement })
+	f("no documents", ErrKeyUsage, func(c *smx509.Certificate) { c.KeyUsage = smx509.KeyUsageCertSign })
 }
 
 func TestParseRefusesOtherAlgorithms(t *testing.T) {
@@ -159,13 +158,13 @@ func TestParseRefusesOtherAlgorithms(t *testing.T) {
 		t.Fatal(err)
 	}
 	tmpl := nodeTemplate(t, h.nodeKey.Public())
-	tmpl.SignatureAlgorithm = x509.ECDSAWithSHA256
+	tmpl.SignatureAlgorithm = smx509.ECDSAWithSHA256
 	self := forge(t, tmpl, tmpl, &p256.PublicKey, p256)
 	if _, err := ParseDER(self); !errors.Is(err, ErrMalformed) {
 		t.Errorf("P-256: %v", err)
 	}
 	tmpl = nodeTemplate(t, h.nodeKey.Public())
-	der := forge(t, tmpl, h.county.x.ToX509(), &p256.PublicKey, h.countyKey.SM2())
+	der := forge(t, tmpl, h.county.x, &p256.PublicKey, h.countyKey.SM2())
 	if _, err := ParseDER(der); !errors.Is(err, ErrMalformed) {
 		t.Errorf("P-256 key signed with SM2: %v", err)
 	}
@@ -179,10 +178,10 @@ func TestVerifyRefuses(t *testing.T) {
 	trust := NewTrust(h.root)
 	parse := func(der []byte) *Certificate { t.Helper(); return cert(ParseDER(der)) }
 	sign := func(
-		tmpl *x509.Certificate, pub *gmcrypto.PublicKey, ca *Certificate, caKey *gmcrypto.PrivateKey,
+		tmpl *smx509.Certificate, pub *gmcrypto.PublicKey, ca *Certificate, caKey *gmcrypto.PrivateKey,
 	) *Certificate {
 		t.Helper()
-		return parse(forge(t, tmpl, ca.x.ToX509(), pub.SM2(), caKey.SM2()))
+		return parse(forge(t, tmpl, ca.x, pub.SM2(), caKey.SM2()))
 	}
 	f := func(name string, want error, index int, chain ...*Certificate) {
 		t.Helper()

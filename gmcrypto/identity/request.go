@@ -3,7 +3,6 @@ package identity
 import (
 	"crypto/ecdsa"
 	"crypto/rand"
-	"crypto/x509"
 	"fmt"
 	"net/url"
 
@@ -32,7 +31,7 @@ func NewRequest(key *gmcrypto.PrivateKey, site Site, node string) ([]byte, error
 	if err := sub.check(); err != nil {
 		return nil, fmt.Errorf("request %s: %w", sub, err)
 	}
-	t := &x509.CertificateRequest{
+	t := &smx509.CertificateRequest{
 		Subject:            sub.name(""),
 		URIs:               []*url.URL{sub.uri()},
 		SignatureAlgorithm: smx509.SM2WithSM3,

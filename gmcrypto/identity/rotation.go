@@ -39,7 +39,7 @@ func Succeed(
 	template.MaxPathLen = pathLengthMax
 	// issuer and subject share a name, so only the key ID distinguishes them
 	template.AuthorityKeyId = root.x.SubjectKeyId
-	return sign(template, root.x.ToX509(), successorKey, rootKey)
+	return sign(template, root.x, successorKey, rootKey)
 }
 
 // CheckSuccession checks that roots are the successive root certificates of one tree of sites, newest first, each

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"crypto/ecdsa"
 	"crypto/rand"
-	"crypto/x509"
 	"encoding/pem"
 	"errors"
 	"fmt"
@@ -99,15 +98,15 @@ func (c *Certificate) ValidAt(t time.Time) bool {
 }
 
 // Signs reports whether the key usage permits signatures.
-func (c *Certificate) Signs() bool { return c.allowsUsage(x509.KeyUsageDigitalSignature) }
+func (c *Certificate) Signs() bool { return c.allowsUsage(smx509.KeyUsageDigitalSignature) }
 
 // Encrypts reports whether the key usage permits encipherment or key agreement.
 func (c *Certificate) Encrypts() bool {
-	return c.allowsUsage(x509.KeyUsageKeyEncipherment | x509.KeyUsageDataEncipherment | x509.KeyUsageKeyAgreement)
+	return c.allowsUsage(smx509.KeyUsageKeyEncipherment | smx509.KeyUsageDataEncipherment | smx509.KeyUsageKeyAgreement)
 }
 
 // allowsUsage reports whether the certificate permits one of the usages. A certificate without a key usage permits all.
-func (c *Certificate) allowsUsage(oneOf x509.KeyUsage) bool {
+func (c *Certificate) allowsUsage(oneOf smx509.KeyUsage) bool {
 	return c.x.KeyUsage == 0 || c.x.KeyUsage&oneOf != 0
 }
 

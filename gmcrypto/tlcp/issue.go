@@ -1,6 +1,7 @@
 package tlcp
 
 import (
+	"cmp"
 	"crypto/rand"
 	"crypto/x509"
 	"crypto/x509/pkix"
@@ -27,7 +28,7 @@ func NewRoot(template x509.Certificate) (*Root, error) {
 	template.BasicConstraintsValid = true
 	template.MaxPathLenZero = true
 	template.KeyUsage = x509.KeyUsageCertSign | x509.KeyUsageCRLSign
-	c, err := certify(&template, &template, key.Public(), key)
+	c, err := certify(&template, nil /* self-signed */, key.Public(), key)
 	if err != nil {
 		return nil, err
 	}
@@ -47,7 +48,7 @@ func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 		}
 		template.KeyUsage = usage
 		template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageServerAuth}
-		c, err := certify(&template, r.Certificate.x.ToX509(), key.Public(), r.Key)
+		c, err := certify(&template, r.Certificate.x, key.Public(), r.Key)
 		if err != nil {
 			return nil, err
 		}
@@ -60,16 +61,19 @@ func (r *Root) IssueServer(template x509.Certificate) (*Identity, error) {
 func (r *Root) IssueClient(template x509.Certificate, key *gmcrypto.PublicKey) (*Certificate, error) {
 	template.KeyUsage = x509.KeyUsageDigitalSignature
 	template.ExtKeyUsage = []x509.ExtKeyUsage{x509.ExtKeyUsageClientAuth}
-	return certify(&template, r.Certificate.x.ToX509(), key, r.Key)
+	return certify(&template, r.Certificate.x, key, r.Key)
 }
 
 func certify(
-	template, issuer *x509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey,
+	template *x509.Certificate, issuer *smx509.Certificate, key *gmcrypto.PublicKey, issuerKey *gmcrypto.PrivateKey,
 ) (*Certificate, error) {
 	// nil selects a random serial number
 	template.SerialNumber = nil
-	template.SignatureAlgorithm = smx509.SM2WithSM3
-	der, err := smx509.CreateCertificate(rand.Reader, template, issuer, key.SM2(), issuerKey.CertificateSigner())
+	converted, err := convertTemplate(*template)
+	if err != nil {
+		return nil, fmt.Errorf("make an SM2 certificate for %q: %w", template.Subject.CommonName, err)
+	}
+	der, err := smx509.CreateCertificate(rand.Reader, converted, cmp.Or(issuer, converted), key.SM2(), issuerKey.CertificateSigner())
 	if err != nil {
 		return nil, fmt.Errorf("make an SM2 certificate for %q: %w", template.Subject.CommonName, err)
 	}
@@ -78,7 +82,7 @@ func certify(
 
 // NewRequest returns a PEM-encoded PKCS#10 request for a client certificate.
 func NewRequest(key *gmcrypto.PrivateKey) ([]byte, error) {
-	template := &x509.CertificateRequest{
+	template := &smx509.CertificateRequest{
 		Subject:            pkix.Name{CommonName: "client"},
 		SignatureAlgorithm: smx509.SM2WithSM3,
 	}

@@ -117,6 +117,8 @@ type AuditProof struct {
 	// Proved lists the entries that a signature covers, and Unproved the others.
 	Proved   []AuditRange `json:"proved,omitempty"`
 	Unproved []AuditRange `json:"unproved,omitempty"`
+	// CheckedWith names the implementations that checked the signatures. Releases up to 0.5.0 leave it empty.
+	CheckedWith string `json:"checked_with,omitempty"`
 }
 
 // AuditRange is a range of the audit entries of one epoch, by sequence number.

@@ -6,6 +6,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/telemetry"
@@ -86,8 +87,12 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, r)
+		return command.PrintJSON(e.Stdout, struct {
+			*node.RecoveryResult
+			CheckedWith string `json:"checked_with"`
+		}{r, crosscheck.Libraries})
 	}
+	e.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	// A segment is one file of archived records.
 	for _, d := range r.Damaged {
 		e.Notef("segment %s is damaged in this backup: its records are missing\n", d)

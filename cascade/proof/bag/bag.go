@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/lazyregexp"
 )
@@ -157,7 +158,7 @@ func (r *Report) checkSigner(signature, certificates []byte, root *gmcrypto.Fing
 	if peer.Role != identity.RoleSite || peer.Site != r.Site {
 		return fmt.Errorf("it is signed by %s, not by %q", peer, r.Site)
 	}
-	if err := peer.Key.Verify(signatureDomain, r.Digest[:], signature); err != nil {
+	if err := new(crosscheck.Verifier).Verify(peer, signatureDomain, r.Digest[:], signature); err != nil {
 		return fmt.Errorf("signature of %s: %w", r.Site, err)
 	}
 	return nil

@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/federation/task"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/auth/audit"
 )
@@ -155,7 +156,7 @@ func (r *Reader) VerifyAudit(ctx context.Context) (api.AuditProof, error) {
 	} else if writeErr != nil && !errors.Is(writeErr, io.ErrClosedPipe) {
 		return api.AuditProof{}, writeErr
 	}
-	p := api.AuditProof{Valid: err == nil}
+	p := api.AuditProof{Valid: err == nil, CheckedWith: crosscheck.Libraries}
 	if err != nil {
 		p.Mismatch = err.Error()
 	}

@@ -17,6 +17,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/site/migrate/migratetest"
@@ -177,6 +178,26 @@ func TestExportsOfEarlierReleasesAreProvedWithoutASeal(t *testing.T) {
 		r, verifyErr := proof.Verify(bytes.NewReader(file), nil)
 		if err := errors.Join(err, verifyErr); err != nil || r.Sealed || r.Records == 0 || r.Proved != r.Records {
 			t.Errorf("%s: got %+v, %v, want all records proved and no seal", release, r, err)
+		}
+	}
+}
+
+// The counts are those that were proved with one implementation of SM2. Release 0.1.0 writes no exports.
+func TestExportsOfEveryReleaseKeepTheirVerdict(t *testing.T) {
+	for release, want := range map[string]uint64{"0.2.0": 15, "0.3.0": 16, "0.4.0": 16, "0.5.0": 16} {
+		file, err := os.ReadFile(filepath.Join(migratetest.Unpack(t, release, "ledger.export"), "ledger.export"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		if r, err := proof.Verify(bytes.NewReader(file), nil); err != nil || r.Proved != want {
+			t.Errorf("%s: got %+v, %v, want %d proved records", release, r, err, want)
+		}
+		for offset := 0; offset < len(file); offset += len(file) / 40 {
+			changed := bytes.Clone(file)
+			changed[offset] ^= 1
+			if _, err := proof.Verify(bytes.NewReader(changed), nil); err == nil || errors.Is(err, crosscheck.ErrDisagreement) {
+				t.Errorf("%s with byte %d changed: got %v, want a rejection without disagreement", release, offset, err)
+			}
 		}
 	}
 }

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/enrol"
 	"fengsui/node/storage/format"
@@ -174,7 +175,11 @@ func (c *Copy) Verify(key *gmcrypto.PrivateKey) (*gmcrypto.Sealer, error) {
 }
 
 func (c *Copy) verify(siteKey *gmcrypto.PublicKey) error {
-	if err := siteKey.Verify(manifestLabel, c.raw, c.signature); err != nil {
+	err := crosscheck.Verify(siteKey, manifestLabel, c.raw, c.signature)
+	if errors.Is(err, crosscheck.ErrDisagreement) {
+		return err
+	}
+	if err != nil {
 		return fmt.Errorf("the manifest of this backup was changed after %s had signed it: %w", c.Keys.Site, err)
 	}
 	f, err := os.Open(filepath.Join(c.dir, c.State))

@@ -139,6 +139,9 @@ To have it checked by others, export it: fengsui audit export --format fsx --rea
 			if !*f.JSON {
 				printAuditRanges(e, result)
 			}
+			if !*f.JSON && result.Valid && result.CheckedWith != "" {
+				e.Printf("signatures checked with two implementations: %s\n", result.CheckedWith)
+			}
 			if !result.Valid {
 				err = errors.Join(err, fmt.Errorf("audit verification failed: %s", result.Mismatch))
 			}

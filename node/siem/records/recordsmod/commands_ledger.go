@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/document/uservalue"
 	"fengsui/cascade/proof"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
@@ -274,7 +275,10 @@ func checkStrictly(report *proof.Report) error {
 
 func printExportReport(e command.Env, f *command.Flags, r *proof.Report) error {
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, r)
+		return command.PrintJSON(e.Stdout, struct {
+			*proof.Report
+			CheckedWith string `json:"checked_with"`
+		}{r, crosscheck.Libraries})
 	}
 	// The column "life" is the epoch, and "given up" counts the discarded records.
 	if err := command.PrintAll(f, r.Lanes, []string{
@@ -293,6 +297,7 @@ func printExportReport(e command.Env, f *command.Flags, r *proof.Report) error {
 	if r.Proved == 0 && r.Records > 0 {
 		return nil
 	}
+	e.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	e.Printf("%d records hold; written by %s at %s\nroot of trust: %s\n", r.Proved, terminal.Clean(r.Site.String()),
 		command.FormatTime(r.At), r.Root)
 	if r.ExporterSigned > 0 {

@@ -15,6 +15,7 @@ import (
 	"fengsui/deploy/release"
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
@@ -350,8 +351,12 @@ func verifyAndPrintBundle(f *command.Flags, name string, data []byte, signer str
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if *f.JSON {
-		return command.PrintJSON(f.Env.Stdout, b)
+		return command.PrintJSON(f.Env.Stdout, struct {
+			*bundle.Bundle
+			CheckedWith string `json:"checked_with"`
+		}{b, crosscheck.Libraries})
 	}
 	f.Printf("version %s for %s, signed by %s\n", release.Describe(b.Version), b.Arch, b.Signer)
+	f.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	return nil
 }
