@@ -109,7 +109,7 @@ func (t *Transport) serveIncoming(q carrierConn) {
 		switch {
 		case closedByPeer && appErr.ErrorCode == codeAbandoned:
 			failure = &handshakeError{reason: reasonAbandoned, code: codeAbandoned, err: err}
-		case ctx.Err() != nil:
+		case ctx.Err() != nil, closedByPeer && appErr.ErrorCode == codeTimeout && failure.reason == reasonMalformed:
 			failure = &handshakeError{reason: reasonTimeout, code: codeTimeout, err: err}
 		case closedByPeer && appErr.ErrorCode == codeSelf: // the peer's close can overtake its refusal on the stream
 			failure = &handshakeError{reason: reasonSelf, code: codeSelf, err: err}
