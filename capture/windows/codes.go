@@ -65,7 +65,7 @@ var codedValues = []codedValue{
 	{id: "directory-operation", names: "OperationType", eventIDs: []uint64{5136}, messages: directoryOperations},
 	{names: "AttributeValue", eventIDs: []uint64{5136}, messages: binaryValue},
 	{names: "DSType", eventIDs: []uint64{5136, 5137, 5138, 5139, 5141}, messages: directoryTypes},
-	{names: "Direction", eventIDs: []uint64{5152, 5156, 5157}, messages: directions},
+	{id: "connection-direction", names: "Direction", eventIDs: []uint64{5152, 5156, 5157}, messages: directions},
 	{names: "LayerName", eventIDs: []uint64{5152, 5154, 5155, 5156, 5157, 5158, 5159}, messages: filterLayers},
 }
 

@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"os"
 	"path"
 	"strings"
@@ -71,7 +72,7 @@ type Format struct {
 	Magic string // the bytes with which its files begin
 	// MayBeSolid is set if a member can be reached only by unpacking those before it.
 	MayBeSolid bool
-	// Open returns an iterator over the regular files of an archive. The iterator returns io.EOF after the last one.
+	// Open returns an iterator over the members of an archive. The iterator returns io.EOF after the last one.
 	Open func(archive *io.SectionReader) (next func() (Member, error), err error)
 }
 
@@ -80,6 +81,10 @@ type Member struct {
 	Name     string
 	Modified time.Time
 	Content  io.Reader
+	Mode     fs.FileMode
+	Target   string // of a symbolic link; of a regular file, the member of which it is a hard link
+
+	isEmpty bool // tar has stored no content
 }
 
 // ErrEncrypted marks an archive, or a member of one, that needs a password.
@@ -134,27 +139,13 @@ func NewArchive(r io.Reader) *Archive {
 func (a *Archive) Next() (string, io.Reader, error) {
 	for len(a.levels) > 0 {
 		top := &a.levels[len(a.levels)-1]
-		if top.last != nil {
-			// Skipping the rest of a member unpacks it, which must count against the limit. Other errors are reported
-			// with the members that they concern.
-			if _, err := io.Copy(io.Discard, top.last); errors.Is(err, ErrTooLarge) {
-				return "", nil, err
-			}
-			top.last = nil
-		}
-		m, err := top.next()
+		m, err := a.nextInLevel(top)
 		if errors.Is(err, io.EOF) {
 			a.levels = a.levels[:len(a.levels)-1]
 			continue
 		}
 		r := m.Content
-		if err == nil && top.depth > 0 {
-			r = countingReader{a, r}
-		}
-		if top.mayBeSolid {
-			top.last = r
-		}
-		if isResourceFork(m.Name) {
+		if isResourceFork(m.Name) || !m.Mode.IsRegular() || m.isEmpty {
 			continue
 		}
 		a.path = strings.TrimPrefix(top.path+"/"+m.Name, "/")
@@ -179,12 +170,14 @@ func (a *Archive) Path() string { return a.path }
 // Modified returns when the file that Next has returned was last changed, or the zero time if no archive says so.
 func (a *Archive) Modified() time.Time { return a.modified }
 
-// setModified ignores the start of 1970 and of 1980, which archives have in place of an unknown time.
 func (a *Archive) setModified(at time.Time) {
-	if at.Year() > 1980 {
+	if isKnownTime(at) {
 		a.modified = at
 	}
 }
+
+// isKnownTime returns false for the start of 1970 and of 1980, which archives have in place of an unknown time.
+func isKnownTime(at time.Time) bool { return at.Year() > 1980 }
 
 // unwrap decompresses r. If the result is an archive, it pushes an archiveLevel and returns a nil reader.
 func (a *Archive) unwrap(r io.Reader, depth int) (io.Reader, error) {
@@ -328,8 +321,13 @@ func tarMembers(src io.Reader) func() (Member, error) {
 			if err != nil {
 				return Member{}, wrapDamaged("tar", err)
 			}
-			if h.FileInfo().Mode().IsRegular() && h.Size > 0 {
-				return Member{Name: h.Name, Modified: h.ModTime, Content: &stickyErrorReader{r: t, format: "tar"}}, nil
+			if h.Typeflag != tar.TypeXGlobalHeader {
+				m := Member{Name: h.Name, Modified: h.ModTime, Mode: h.FileInfo().Mode(), isEmpty: h.Size == 0}
+				m.Content = &stickyErrorReader{r: t, format: "tar"}
+				if h.Typeflag == tar.TypeLink || h.Typeflag == tar.TypeSymlink {
+					m.Target = h.Linkname
+				}
+				return m, nil
 			}
 		}
 	}

@@ -8,10 +8,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"math"
+	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/ulikunitz/xz/lzma"
+	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/internal/chinatime"
 )
@@ -37,16 +41,46 @@ func openZip(archive *io.SectionReader) (func() (Member, error), error) {
 	}
 	files := z.File
 	return func() (Member, error) {
-		for len(files) > 0 {
-			f := files[0]
-			files = files[1:]
-			if f.Mode().IsRegular() {
-				content, err := openZipFile(z, f)
-				return Member{Name: f.Name, Modified: zipTime(f.Modified), Content: content}, err
-			}
+		if len(files) == 0 {
+			return Member{}, io.EOF
 		}
-		return Member{}, io.EOF
+		f := files[0]
+		files = files[1:]
+		return openZipMember(z, f)
 	}, nil
+}
+
+func openZipMember(z *zip.Reader, f *zip.File) (m Member, err error) {
+	const maxTargetBytes = 4096
+	m = Member{Name: decodeZipName(&f.FileHeader), Modified: zipTime(f.Modified), Mode: f.Mode()}
+	m.Content, err = openZipFile(z, f)
+	if err != nil || m.Mode&fs.ModeSymlink == 0 {
+		return m, err
+	}
+	target, err := io.ReadAll(io.LimitReader(m.Content, maxTargetBytes))
+	m.Target = string(target)
+	return m, err
+}
+
+// decodeZipName converts a name that Chinese Windows has written in GBK. Programs of other systems write UTF-8 without saying
+// so. A short name in GBK may be valid UTF-8 by chance, but then it has no Chinese characters.
+func decodeZipName(h *zip.FileHeader) string {
+	const unixCreator, lastLatinLetter = 3, 0x17f
+	if !h.NonUTF8 {
+		return h.Name
+	}
+	if utf8.ValidString(h.Name) {
+		hasChinese := strings.ContainsFunc(h.Name, func(r rune) bool { return utf8.RuneLen(r) > 2 })
+		isLatin := !strings.ContainsFunc(h.Name, func(r rune) bool { return r > lastLatinLetter })
+		if hasChinese || isLatin && h.CreatorVersion>>8 == unixCreator {
+			return h.Name
+		}
+	}
+	name, err := simplifiedchinese.GB18030.NewDecoder().String(h.Name)
+	if err != nil || strings.ContainsRune(name, utf8.RuneError) {
+		return h.Name
+	}
+	return name
 }
 
 // zipTime corrects a time that the archive has stored without its zone, which package zip returns as UTC.

@@ -15,12 +15,13 @@ import (
 	_ "modernc.org/sqlite"              // registers sqlite
 
 	"fengsui/capture/logs"
+	"fengsui/capture/logs/sqltable/unixodbc"
 )
 
 // Config configures an input that reads one table.
 type Config struct {
 	Driver   string
-	Address  string // host:port, or the file's path for SQLite
+	Address  string // host:port, the file's path for SQLite, or the name of an ODBC data source
 	Database string
 	User     string
 	Password string // path of the file that holds the password, not the password itself
@@ -28,6 +29,8 @@ type Config struct {
 	Table    string
 	Column   string // a column that increases from row to row
 	Every    time.Duration
+
+	dialect dialect // of an ODBC data source
 }
 
 // These are the values of Config.Driver.
@@ -36,6 +39,7 @@ const (
 	MySQL      = "mysql"
 	SQLServer  = "sqlserver"
 	SQLite     = "sqlite"
+	ODBC       = "odbc"
 )
 
 // New returns the default configuration.
@@ -47,16 +51,16 @@ func (c *Config) Settings() []logs.Setting {
 	return []logs.Setting{
 		{
 			Name: "driver",
-			Doc:  "postgresql, mysql (also MariaDB), sqlserver or sqlite",
+			Doc:  "postgresql, mysql (also MariaDB), sqlserver, sqlite or odbc",
 			To:   &c.Driver,
 			Check: func(s string) string {
-				if s != PostgreSQL && s != MySQL && s != SQLServer && s != SQLite {
-					return "is not one of postgresql, mysql, sqlserver, sqlite"
+				if s != PostgreSQL && s != MySQL && s != SQLServer && s != SQLite && s != ODBC {
+					return "is not one of postgresql, mysql, sqlserver, sqlite, odbc"
 				}
 				return ""
 			},
 		},
-		{Name: "address", Doc: "host:port of the server, or the file of sqlite", To: &c.Address},
+		{Name: "address", Doc: "host:port of the server, the file of sqlite, or the data source name of odbc", To: &c.Address},
 		{Name: "database", Doc: "database on the server", To: &c.Database},
 		{Name: "user", Doc: "to log in as; it needs to read the table and nothing else", To: &c.User},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
@@ -84,10 +88,16 @@ func (c *Config) Check() string {
 		return "driver is not given"
 	case c.Table == "" || c.Column == "":
 		return "table and column must be given"
+	case c.Driver == ODBC && (c.Address == "" || strings.ContainsAny(c.Address, "[]{}(),;:?*=!@\\\x00")):
+		return "address must be the name of a data source in odbc.ini"
+	case c.Driver == ODBC && (c.TLS || c.Database != ""):
+		return "with odbc, set the database and TLS in odbc.ini"
+	case c.Driver == ODBC && !unixodbc.Available:
+		return unixodbc.ErrUnavailable.Error()
 	case c.Driver == SQLite && !filepath.IsAbs(c.Address):
 		return "address must be the whole path of the file"
 	// CheckReach only checks that the address has the form host:port.
-	case c.Driver != SQLite && logs.CheckReach(c.Address) != "":
+	case c.Driver != SQLite && c.Driver != ODBC && logs.CheckReach(c.Address) != "":
 		return "address must be host:port"
 	case c.Every < time.Second:
 		return "every must be at least 1s"
@@ -113,6 +123,8 @@ func (c *Config) open() (*sql.DB, error) {
 func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) {
 	u := url.URL{Host: c.Address, User: url.UserPassword(c.User, password)}
 	switch c.Driver {
+	case ODBC:
+		return unixodbc.Open(c.Address, c.User, password)
 	case SQLite:
 		file := url.URL{Scheme: "file", Path: c.Address, RawQuery: "mode=ro&_pragma=busy_timeout(5000)"}
 		return sql.Open("sqlite", file.String())
@@ -159,6 +171,8 @@ func (c *Config) quoteName(name string) string {
 		openQuote, closeQuote = "`", "`"
 	case SQLServer:
 		openQuote, closeQuote = "[", "]"
+	case ODBC:
+		openQuote, closeQuote = c.dialect.quote, c.dialect.quote
 	}
 	return openQuote + strings.ReplaceAll(name, closeQuote, closeQuote+closeQuote) + closeQuote
 }
@@ -179,12 +193,15 @@ func (c *Config) selectQuery(last watermark, extra []string) string {
 	column := c.quotePath(c.Column)
 	query := strings.Join(append([]string{"*"}, extra...), ", ") + " FROM " + c.quotePath(c.Table)
 	if last.isSet() {
-		placeholders := map[string]string{PostgreSQL: "$1", MySQL: "?", SQLServer: "@p1", SQLite: "?1"}
+		placeholders := map[string]string{PostgreSQL: "$1", MySQL: "?", SQLServer: "@p1", SQLite: "?1", ODBC: "?"}
 		query += " WHERE " + column + " >= " + placeholders[c.Driver]
 	}
 	// SQLite compares times as text, and the bound has a space where ISO 8601 has a T.
 	if c.Driver == SQLite && !last.Time.IsZero() {
 		query += " AND replace(" + column + ", 'T', ' ') >= ?1"
+	}
+	if c.Driver == ODBC {
+		return fmt.Sprintf(c.dialect.limit, query+" ORDER BY "+column, maxRowsPerQuery)
 	}
 	if c.Driver == SQLServer {
 		return fmt.Sprintf("SELECT TOP (%d) %s ORDER BY %s", maxRowsPerQuery, query, column)

@@ -63,6 +63,15 @@ func (c *Config) Run(ctx context.Context, in logs.Intake) error {
 	if err := db.PingContext(pingCtx); err != nil && ctx.Err() == nil {
 		return fmt.Errorf("cannot reach %s: %w", c.Address, err)
 	}
+	if c.Driver == ODBC {
+		c, err = c.detectDialect(pingCtx, db)
+		if ctx.Err() != nil {
+			return nil
+		}
+		if err != nil {
+			return err
+		}
+	}
 	// With logs.Wait, writes block instead of dropping events while the event store is backlogged.
 	out := in.Open(logs.Wait)
 	for {

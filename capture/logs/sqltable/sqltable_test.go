@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/capture/logs/logstest"
+	"fengsui/capture/logs/sqltable/unixodbc"
 )
 
 func TestRowsThatAppearLate(t *testing.T) {
@@ -59,6 +60,25 @@ func TestQuestions(t *testing.T) {
 	} {
 		if got := (&Config{Driver: driver, Table: "a.b", Column: "c"}).selectQuery(watermark{Any: true}, nil); got != want {
 			t.Errorf("%s asks %s", driver, got)
+		}
+	}
+}
+
+func TestODBCSettingsAreChecked(t *testing.T) {
+	forValid := "-tags odbc"
+	if unixodbc.Available {
+		forValid = ""
+	}
+	for input, want := range map[Config]string{
+		{Address: "audit"}:            forValid,
+		{}:                            "name of a data source",
+		{Address: "Driver=/tmp/a.so"}: "name of a data source",
+		{Address: "192.0.2.1:5236"}:   "name of a data source",
+		{Address: "audit", TLS: true}: "TLS in odbc.ini",
+	} {
+		input.Driver, input.Table, input.Column, input.Every = ODBC, "trail", "id", time.Second
+		if got := input.Check(); !strings.Contains(got, want) || want == "" && got != "" {
+			t.Errorf("%+v: got %q, want %q", input, got, want)
 		}
 	}
 }

@@ -25,6 +25,9 @@ var methods = []string{
 // sharedMethods lists the methods that SIP or RTSP have as well. It is read-only.
 var sharedMethods = []string{"OPTIONS", "SUBSCRIBE", "NOTIFY", "UPDATE", "INVALID"}
 
+// versions lists those that may end a request line. It is read-only.
+var versions = []string{"HTTP/1.1", "HTTP/1.0", "HTTP/0.9", "HTTP/2.0"}
+
 // Recognise is the proto.Recogniser of HTTP/1. It returns Reversed for HTTP that travels in the wrong direction, which
 // means that the flow was picked up midstream with client and server swapped.
 func Recognise(p *proto.Probe) proto.Match {
@@ -80,16 +83,27 @@ func hasMalformedRequestLine(b []byte) bool {
 	hasHost := hasOnlyTarget && hasPrefix(rest, "Host: ") && !bytes.Contains(line, []byte("/0.")) && !bytes.Contains(line, []byte("/1."))
 	lacksSpace := hasPrefix(line, "GET/") || hasPrefix(line, "POST/")
 	lacksMethod := hasPrefix(line, "/") && hasOnlyTarget && hasPrefix(rest, "\r\n")
-	if hasHost || lacksSpace || lacksMethod || hasOddMethodAndPath(line) {
+	if hasHost || lacksSpace || lacksMethod || hasOddMethodAndPath(line) || complete && isBareCode(line, rest) {
 		return true
 	}
-	if !complete || !bytes.HasSuffix(line, []byte("HTTP/1.1")) && !bytes.HasSuffix(line, []byte("HTTP/1.0")) {
+	hasVersion := slices.ContainsFunc(versions, func(version string) bool { return bytes.HasSuffix(line, []byte(version)) })
+	if !complete || !hasVersion || hasPrefix(line, "PRI * ") {
 		return false
 	}
 	// A log may quote a request line too, but no header follows there.
 	name, _, isField := bytes.Cut(rest, []byte(": "))
 	isAlone := len(rest) == 0 && !bytes.Contains(line, []byte("GET /")) && !bytes.Contains(line, []byte("POST /"))
 	return isAlone || emptyLines(rest) > 0 || isField && !bytes.ContainsAny(name, " \n")
+}
+
+// isBareCode recognises a request that is only a Log4j lookup or a line of PHP, which is meant for the server's log.
+func isBareCode(line, rest []byte) bool {
+	if hasPrefix(line, "<?") {
+		return !hasPrefix(line, "<?xml") && bytes.HasSuffix(line, []byte("?>")) && string(rest) == "\r\n"
+	}
+	_, lookup, _ := bytes.Cut(line, []byte("${"))
+	hasAddress := bytes.Contains(lookup, []byte(":")) && bytes.Contains(lookup, []byte("/"))
+	return hasAddress && bytes.HasSuffix(line, []byte("}")) && !bytes.ContainsAny(line, ` "=`)
 }
 
 // hasOddMethodAndPath recognises a line of one word and a path. Commands of FTP, Redis and shells have that form too, so

@@ -3,6 +3,7 @@ package krb5
 import (
 	"bytes"
 	"encoding/binary"
+	"slices"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
@@ -10,13 +11,24 @@ import (
 
 // Parser parses one flow. It implements proto.Parser.
 type Parser struct {
-	datagram    bool
-	lastRequest uint32 // type of the last request
-	lastClient  string // the client that the last request named
+	datagram bool
+	// pending holds the unanswered requests, oldest first. Over TCP, a client may send several before it reads an answer.
+	pending      [maxPendingRequests]request // an array, so that a Parser stays comparable
+	pendingCount int
+	answered     request // the last request that got an answer
 	// lost is set for a direction whose message boundary is unknown, as after a gap.
 	lost [2]bool
 	// bytesToSkip is, for each direction, the remaining length of a message that is oversized or was cut by a gap.
 	bytesToSkip [2]int
+}
+
+// maxPendingRequests limits Parser.pending. The oldest request is dropped.
+const maxPendingRequests = 16
+
+// request holds the facts of a request that an error does not repeat.
+type request struct {
+	kind   uint32
+	client string
 }
 
 var _ proto.Parser = (*Parser)(nil)
@@ -189,12 +201,21 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	case APRequest, APReply:
 		return
 	case ASRequest, TGSRequest:
-		p.lastRequest = t.Type
-		p.lastClient = string(bytes.Join(t.Client, []byte{'/'}))
+		// Datagrams get lost, so their order does not show which request is answered.
+		if p.datagram {
+			p.keepNewestRequests(0)
+		} else {
+			p.keepNewestRequests(maxPendingRequests - 1)
+		}
+		p.pending[p.pendingCount] = request{kind: t.Type, client: string(bytes.Join(t.Client, []byte{'/'}))}
+		p.pendingCount++
+	case ASReply, TGSReply:
+		p.noteAnswer()
 	case Error:
+		p.noteAnswer()
 		// Failed is the type of the request that caused the error.
-		t.Failed = p.lastRequest
-		t.requester = p.lastClient
+		t.Failed = p.answered.kind
+		t.requester = p.answered.client
 	}
 	if t.HasEncrypted && Weak(t.Encryption) {
 		t.Anomaly("weak_encryption")
@@ -203,8 +224,23 @@ func (p *Parser) parseMessage(c *proto.Context, dir flow.Direction, b []byte) {
 	t.Touch(dir)
 }
 
+func (p *Parser) noteAnswer() {
+	if p.pendingCount > 0 {
+		p.answered = p.pending[0]
+		p.keepNewestRequests(p.pendingCount - 1)
+	}
+}
+
+func (p *Parser) keepNewestRequests(count int) {
+	dropped := max(p.pendingCount-count, 0)
+	p.pendingCount = len(slices.Delete(p.pending[:p.pendingCount], 0, dropped))
+}
+
 // reportMalformed creates a transaction that carries only the malformed_data anomaly.
 func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
+	if dir == flow.ToClient {
+		p.noteAnswer()
+	}
 	t := &Transaction{}
 	t.SetOneSide(dir)
 	t.Anomaly("malformed_data")
@@ -214,6 +250,9 @@ func (p *Parser) reportMalformed(c *proto.Context, dir flow.Direction) {
 
 // Gap implements proto.Parser. n bytes were lost after rest, the bytes that Data has left unconsumed.
 func (p *Parser) Gap(_ *proto.Context, dir flow.Direction, rest []byte, n int64) proto.Verdict {
+	// Answers may have been lost, so only the latest request can still be matched.
+	p.keepNewestRequests(1)
+	p.noteAnswer()
 	// If the gap falls within a message of known length, skip the rest of that message. Otherwise the message boundary
 	// is lost.
 	if p.bytesToSkip[dir] == 0 && len(rest) >= lengthPrefixBytes {

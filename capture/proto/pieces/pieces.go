@@ -40,6 +40,17 @@ type piece struct {
 	offset uint64
 	size   int    // bytes received
 	data   []byte // the prefix of those bytes that the file needs
+
+	declaredSize int
+}
+
+// appendData grows the buffer in few steps, because append would copy a large piece five times. It does not trust the
+// declared size, which may never arrive.
+func (p *piece) appendData(b []byte) {
+	if need := len(p.data) + len(b); need > cap(p.data) && need <= p.declaredSize {
+		p.data = append(make([]byte, 0, min(2*need, p.declaredSize)), p.data...)
+	}
+	p.data = append(p.data, b...)
 }
 
 // File writes pieces to a file in order.
@@ -81,7 +92,7 @@ func (f *File) Begin(offset uint64, n int) (note Note) {
 		note = TooLarge
 	default:
 		f.outOfOrder = true
-		f.queue = append(f.queue, piece{offset: offset})
+		f.queue = append(f.queue, piece{offset: offset, declaredSize: n})
 		return Fine
 	}
 	// The queue is full, so give up on the missing bytes before this piece, and treat the piece as in order.
@@ -104,7 +115,7 @@ func (f *File) Write(b []byte) bool {
 			// Buffer only the bytes that the file stores or hashes. at is the position that b will have in the file.
 			// Once a byte of the piece has been left out, buffer no more, so that data remains a prefix of the piece.
 			if at := f.F.Size + (last.offset - f.Next) + uint64(last.size); last.size == len(last.data) {
-				last.data = append(last.data, b[:f.F.Wants(at, len(b))]...)
+				last.appendData(b[:f.F.Wants(at, len(b))])
 			}
 			last.size += len(b)
 			f.queuedBytes += len(b)
