@@ -102,6 +102,10 @@ func (d *deriver) readSysmonFile() {
 	d.addFileWrite(d.eventData("TargetFilename"))
 }
 
+func (d *deriver) readBITSTransfer() {
+	d.addFileWrite(d.eventData("LocalName"))
+}
+
 func (d *deriver) readShareAccess() {
 	share := fileName(d.eventData("ShareName"))
 	path := strings.TrimLeft(strings.ToLower(d.eventData("RelativeTargetName")), `\`)

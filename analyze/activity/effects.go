@@ -17,19 +17,24 @@ type effect struct {
 }
 
 var effects = map[string]effect{
-	"reg":                 {ofRegistry, (*deriver).readRegCall},
-	"sc":                  {ofService, (*deriver).readSCCall},
-	"schtasks":            {ofTask, (*deriver).readSchtasksCall},
-	"new-service":         {ofService, (*deriver).readNewServiceCall},
-	"set-itemproperty":    {ofRegistry, (*deriver).readItemPropertyCall},
-	"new-itemproperty":    {ofRegistry, (*deriver).readItemPropertyCall},
-	"new-item":            {ofRegistry, (*deriver).readItemCall},
-	"set-item":            {ofRegistry, (*deriver).readItemCall},
-	".setvalue":           {ofRegistry, (*deriver).readSetValueCall},
-	".regwrite":           {ofRegistry, (*deriver).readRegWriteCall},
-	"remove-item":         {RegistryDeletion, (*deriver).readRemovalCall},
-	"remove-itemproperty": {RegistryDeletion, (*deriver).readRemovalCall},
-	"clear-itemproperty":  {RegistryDeletion, (*deriver).readRemovalCall},
+	"reg":                     {ofRegistry, (*deriver).readRegCall},
+	"sc":                      {ofService, (*deriver).readSCCall},
+	"schtasks":                {ofTask, (*deriver).readSchtasksCall},
+	"new-service":             {ofService, (*deriver).readNewServiceCall},
+	"set-service":             {ofService, (*deriver).readSetServiceCall},
+	"setx":                    {ofRegistry, (*deriver).readSetxCall},
+	".setenvironmentvariable": {ofRegistry, (*deriver).readSetEnvironmentCall},
+	"rename-itemproperty":     {RegistryDeletion, (*deriver).readRemovalCall},
+	".regdelete":              {RegistryDeletion, (*deriver).readRegDeleteCall},
+	"set-itemproperty":        {ofRegistry, (*deriver).readItemPropertyCall},
+	"new-itemproperty":        {ofRegistry, (*deriver).readItemPropertyCall},
+	"new-item":                {ofRegistry, (*deriver).readItemCall},
+	"set-item":                {ofRegistry, (*deriver).readItemCall},
+	".setvalue":               {ofRegistry, (*deriver).readSetValueCall},
+	".regwrite":               {ofRegistry, (*deriver).readRegWriteCall},
+	"remove-item":             {RegistryDeletion, (*deriver).readRemovalCall},
+	"remove-itemproperty":     {RegistryDeletion, (*deriver).readRemovalCall},
+	"clear-itemproperty":      {RegistryDeletion, (*deriver).readRemovalCall},
 }
 
 // addEffects adds what a script does to services, tasks, registry values and files.
@@ -133,6 +138,59 @@ func (d *deriver) readNewServiceCall(arguments []string) {
 	values := cmdline.BindParameters(arguments, "name", "binarypathname")
 	if values[1] != "" {
 		d.addService(values[0], values[1])
+	}
+}
+
+// readSetServiceCall reads Set-Service, which takes the program only as a named parameter.
+func (d *deriver) readSetServiceCall(arguments []string) {
+	if slices.ContainsFunc(arguments, func(argument string) bool { return strings.HasPrefix(argument, "-bin") }) {
+		d.readNewServiceCall(arguments)
+	}
+}
+
+// These keys hold the environment variables that outlast a process.
+const (
+	userEnvironmentKey    = `hkcu\environment\`
+	machineEnvironmentKey = `hklm\system\currentcontrolset\control\session manager\environment\`
+)
+
+// readSetxCall reads "setx NAME VALUE". The switch /m may stand anywhere.
+func (d *deriver) readSetxCall(arguments []string) {
+	key := userEnvironmentKey
+	if i := findSwitch(arguments, "m"); i >= 0 {
+		key = machineEnvironmentKey
+		arguments = slices.Concat(arguments[:i], arguments[i+1:])
+	}
+	if len(arguments) == 2 {
+		d.addRegistryWrite(key+arguments[0], arguments[1])
+	}
+}
+
+// readSetEnvironmentCall reads [Environment]::SetEnvironmentVariable(NAME, VALUE, TARGET).
+func (d *deriver) readSetEnvironmentCall(arguments []string) {
+	if len(arguments) < 3 {
+		return
+	}
+	var key string
+	switch target := arguments[2]; {
+	case strings.HasSuffix(target, "machine"):
+		key = machineEnvironmentKey + arguments[0]
+	case strings.HasSuffix(target, "user"):
+		key = userEnvironmentKey + arguments[0]
+	default:
+		return
+	}
+	if value := arguments[1]; value == "" || value == "$null" {
+		d.addRegistryDeletion(key)
+	} else {
+		d.addRegistryWrite(key, value)
+	}
+}
+
+// readRegDeleteCall reads the method RegDelete(PATH) of WScript.Shell.
+func (d *deriver) readRegDeleteCall(arguments []string) {
+	if len(arguments) > 0 {
+		d.addRegistryDeletion(arguments[0])
 	}
 }
 

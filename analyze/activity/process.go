@@ -248,7 +248,7 @@ func (d *deriver) readLinuxCommand() {
 		script = cmdline.ParseShell(line)
 	case len(arguments) > 0:
 		script = cmdline.ParseLinuxProcess(d.actor.path, arguments)
-	case service == "cron":
+	case service == "cron", service == "history":
 		script = cmdline.ParseShell(line)
 	default:
 		script = cmdline.ParseLinuxLine(d.actor.path, line)

@@ -68,6 +68,13 @@ func (d *deriver) readClassicPowerShell() {
 	}
 }
 
+// readExchangeCmdlet reads Exchange's management log, whose first two values are a cmdlet and its parameters.
+func (d *deriver) readExchangeCmdlet() {
+	if values := d.unnamedData(); len(values) >= 2 {
+		d.addScript(values[0] + " " + values[1])
+	}
+}
+
 // textBetween returns the text after start, up to the last end or else to the end of text.
 func textBetween(text, start, end string) string {
 	_, rest, _ := strings.Cut(text, start)

@@ -57,6 +57,7 @@ var windowsSources = map[string]map[uint64]*Source{
 		14: sysmonRegistry,
 		15: sysmonFile,
 		20: newSource(Command, (*deriver).readSysmonConsumer),
+		29: sysmonFile,
 	},
 	"security": {
 		4656:  newSource(ProcessOpen, (*deriver).readProcessHandle),
@@ -76,8 +77,10 @@ var windowsSources = map[string]map[uint64]*Source{
 		4103: newSource(ofScript, (*deriver).readModuleLog),
 		4104: newSource(ofScript, (*deriver).readScriptBlock),
 	},
-	"powershell-classic": {400: classicEngine, 800: classicEngine},
-	"wmi":                {5861: newSource(Command, (*deriver).readConsumerBinding)},
+	"powershell-classic":    {400: classicEngine, 800: classicEngine},
+	"bits-client":           {16403: newSource(FileWrite, (*deriver).readBITSTransfer)},
+	"msexchange-management": {1: newSource(Command, (*deriver).readExchangeCmdlet)},
+	"wmi":                   {5861: newSource(Command, (*deriver).readConsumerBinding)},
 }
 
 // LookupWindowsSource returns the source for an event ID in the log that Sigma calls service, or nil.

@@ -67,6 +67,10 @@ const ExecutionLogged = "logged"
 // Device is the detector of the alerts that other security devices report in their logs.
 const Device = "device"
 
+// Lead is the detector of the alerts about a site's own hosts that rest on what another site has reported. The
+// destination of such an alert is a host of that other site.
+const Lead = "lead"
+
 // Reasons for which a sender of logs may report about other hosts.
 const (
 	TrustRelay   = "relay"   // the site has declared its address as a relay

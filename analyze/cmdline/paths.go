@@ -173,6 +173,7 @@ func (s *Script) ResolvePaths(folder string) {
 		if call.isPOSIX && strings.Contains(call.Path, "/") {
 			call.Path = call.resolvePath(folder, call.Path)
 		}
+		call.resolveSystemFiles(folder)
 		folder = call.changeFolder(folder)
 	}
 }

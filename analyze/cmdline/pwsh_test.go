@@ -77,7 +77,7 @@ func preparePowerShell(t *testing.T, script string) *exec.Cmd {
 	t.Helper()
 	pwsh := os.Getenv("E2E_PWSH")
 	if pwsh == "" {
-		t.Skip("run make e2e-powershell")
+		t.Skip("run make e2e NAME=powershell")
 	}
 	command := exec.CommandContext(t.Context(), pwsh, "-NoProfile", "-Command", script)
 	command.Dir = t.TempDir()

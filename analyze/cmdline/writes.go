@@ -51,7 +51,7 @@ func BindParameters(arguments []string, parameters ...string) []string {
 var writtenFileReaders = map[string]func(*Call) []string{
 	"tee": (*Call).listOperands, "truncate": (*Call).listOperands, "touch": (*Call).listOperands,
 
-	"cp": listCopies, "mv": listCopies, "ln": listCopies, "install": listCopies,
+	"cp": listCopies, "mv": listCopies, "ln": listCopies, "install": listCopies, "rsync": listCopies,
 	"copy": listCopies, "xcopy": listCopies, "move": listCopies, "expand": listCopies, "extrac32": listCopies,
 	"replace": listCopies, "robocopy": listRobocopyFiles,
 	"copy-item": listCopiedItem("path"), "move-item": listCopiedItem("path"), "start-bitstransfer": listCopiedItem("source"),
@@ -183,10 +183,12 @@ var writtenArgumentByMethod = map[string]int{
 	"copy": 1, "move": 1, "copyfile": 1, "downloadfile": 1, "downloadfileasync": 1,
 }
 
+var registryMethods = []string{"setvalue", "regwrite", "regdelete", "setenvironmentvariable"}
+
 // addMethodCall adds the call of a method that writes a file or a registry value. Its program is the name with a dot.
 func (b *builder) addMethodCall(method string, tokens []token) {
 	position, writesFile := writtenArgumentByMethod[method]
-	if !writesFile && method != "setvalue" && method != "regwrite" {
+	if !writesFile && !slices.Contains(registryMethods, method) {
 		return
 	}
 	call := b.newCall("."+method, powerShellSyntax)

@@ -9,7 +9,7 @@
 //  2. Activity on or from a machine belongs to the attack that has advanced furthest there, or the latest on a tie.
 //     A scan does not count as advancing.
 //  3. Anything else starts an attack. An attack ends after [IdleTimeout] without findings, and one with a single
-//     stage is not reported.
+//     stage is reported only if it has hit several sites.
 //
 // Attacks from different addresses are related without being merged: a [Sketch] compares their payloads, and [ToolOf]
 // and [FamilyOf] name their tools and malware.

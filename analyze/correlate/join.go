@@ -54,8 +54,11 @@ type Attack struct {
 	Attackers, Victims []string
 	Breached           bool // a stage after Access (the attempt to break in) was reached
 	// Level is that of the most severe finding. A breach is at least high, and critical if it has four or more stages.
+	// An attack on many sites is at least high too; see [Spread].
 	Level alert.Level
 	Last  time.Time
+
+	spread Spread
 }
 
 // party is an address or a host. Private addresses and host names are unique only within one site.
@@ -117,8 +120,8 @@ func Join(findings []Finding) []*Attack {
 	for _, key := range sortKeys {
 		j.assign(key.index, &findings[key.index])
 	}
-	// Findings count as an attack only if they span at least two stages.
-	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return countBroad(a.Stages) < 2 })
+	// Findings count as an attack only if they span at least two stages, or several sites.
+	return slices.DeleteFunc(j.attacks, func(a *Attack) bool { return countBroad(a.Stages) < 2 && a.spread.count < minSpreadSites })
 }
 
 // ifActiveAt returns a if the attack is still going on at the time of f, and nil otherwise. a may be nil.
@@ -202,6 +205,10 @@ func (j *joiner) assign(i int, f *Finding) {
 		attack = &Attack{Level: alert.Low}
 		j.attacks = append(j.attacks, attack)
 	}
+	// A server that hosts of several sites call, such as a mining pool, has not attacked them.
+	if other.isPublic() && !isPivot && (!outward || f.Stage == Access) {
+		attack.spread.Add(f.Site, f.Stage, f.Level)
+	}
 	attack.add(i, f)
 	if other.name != "" && !isPivot {
 		j.attackByAttacker[other] = attack
@@ -221,7 +228,7 @@ func (j *joiner) assign(i int, f *Finding) {
 
 func (a *Attack) add(i int, f *Finding) {
 	// A lower level is more severe, so min keeps the most severe one.
-	a.Level = min(a.Level, f.Level)
+	a.Level = a.spread.RaiseLevel(min(a.Level, f.Level))
 	a.Findings = append(a.Findings, i)
 	a.Breached = a.Breached || f.Stage.isBreach()
 	if f.Last.After(a.Last) {

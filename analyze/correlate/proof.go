@@ -54,8 +54,9 @@ func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 	case detectorHoneypot:
 		return evidence.Proof{Kind: evidence.Attacking, Attacker: evidence.Suspicious}
 	case alert.Intel:
-		if isFileOnHost(a) {
-			return evidence.Proof{Kind: evidence.Malware, Victim: evidence.Suspicious}
+		// A host's own log of a file, a lookup or a connection often omits the host's address.
+		if a.Metadata[alert.LabelHost] != nil && !a.Src.IsValid() && r.Victim != alert.SideDestination {
+			return evidence.Proof{Kind: classifyIndicator(a.Indicator), Victim: evidence.Suspicious}
 		}
 		// Scanners on threat lists contact servers all day. A match therefore counts only if the victim is the client.
 		// a.Client is the side that opened the connection. If that is unknown, clientOf infers it.
@@ -74,11 +75,13 @@ func InferProof(a *alert.Alert, r Roles) evidence.Proof {
 	return evidence.Proof{}
 }
 
-// isFileOnHost reports whether an indicator has matched the digest of a file in a host's own logs.
-func isFileOnHost(a *alert.Alert) bool {
-	kind, _, _ := strings.Cut(a.Indicator, ":")
-	isDigest := slices.Contains([]string{"md5", "sha1", "sha256", "sm3"}, kind)
-	return isDigest && a.Metadata[alert.LabelHost] != nil && !a.Src.IsValid() && !a.Dst.IsValid()
+// classifyIndicator returns the threat that a match in a host's own logs suggests.
+func classifyIndicator(indicator string) evidence.Kind {
+	kind, _, _ := strings.Cut(indicator, ":")
+	if slices.Contains([]string{"md5", "sha1", "sha256", "sm3"}, kind) {
+		return evidence.Malware
+	}
+	return evidence.Indicator
 }
 
 // suspectIfSevere marks the victim as suspicious if the alert is high or critical. A lower level is more severe.

@@ -36,6 +36,11 @@ func TestInferProof(t *testing.T) {
 			alert.Alert{Detector: alert.Intel, Severity: 2, Indicator: "md5:00", Metadata: labels{alert.LabelHost: {"pc1"}}},
 			"malware victim:suspicious",
 		},
+		"a listed name in a host's own log": {
+			"- -",
+			alert.Alert{Detector: alert.Intel, Severity: 2, Indicator: "domain:bad.example", Metadata: labels{alert.LabelHost: {"pc1"}}},
+			"indicator victim:suspicious",
+		},
 		"a listed file on no host": {"- -", alert.Alert{Detector: alert.Intel, Severity: 2, Indicator: "md5:00"}, "none"},
 		"a declared proof": {
 			outbound,

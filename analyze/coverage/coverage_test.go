@@ -46,7 +46,10 @@ func TestEveryDetectionHasASourceAndAPlaceInTheMatrix(t *testing.T) {
 			}
 		}
 	}
-	if got := strings.Join(ofInventories, " "); got != "linux-ssh-keys-recent linux-autostart-stray windows-autostart-stray" {
+	if got := strings.Join(ofInventories, " "); got != "linux-ssh-keys-recent linux-autostart-stray "+
+		"linux-autostart-disguised linux-autostart-download linux-autostart-unpackaged linux-library-unpackaged linux-pam-backdoor "+
+		"linux-package-program-changed linux-package-file-changed "+
+		"windows-autostart-stray windows-autostart-disguised windows-autostart-unusual" {
 		t.Errorf("these work only in the check of a machine: %s", got)
 	}
 	for id, technique := range techniques {

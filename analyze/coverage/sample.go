@@ -82,7 +82,15 @@ func (s sample) canMatch(r *sigma.Rule) bool {
 			return true
 		}
 	}
-	return false
+	return hasNarrowCategory && s.origin.Activities()&category != 0 && s.isNamedBy(condition, category)
+}
+
+// isNamedBy reports whether a condition needs the ID of these events, as a rule about the registry writes of scripts does.
+func (s sample) isNamedBy(condition *rule.Expr, category activity.Category) bool {
+	const unusedID = 65535
+	other := s
+	other.eventID = unusedID
+	return s.fitCondition(condition, category) == intended && other.fitCondition(condition, category) == excluded
 }
 
 // gives reports whether the events are a reliable source of activities of a category. A command line or a script may

@@ -121,6 +121,7 @@ func (ee *eventEvaluator) Event(e *event.Event) {
 		for _, p := range ee.places {
 			ee.seeker.At(p, e)
 		}
+		ee.seeker.SeekListedDigests(e)
 	} else if e.Find(event.SourceNATIP) != nil {
 		// The traffic came through a known proxy. The proxy's address was moved to SourceNATIP, and SourceIP holds the
 		// client behind it. The Detector has seen only the proxy's address, so look up the client's here.

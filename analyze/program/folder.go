@@ -73,10 +73,13 @@ var windowsFolders = []folderRule{
 }
 
 var linuxFolders = []folderRule{
-	{folder: Shared, prefixes: []string{"/tmp/", "/var/tmp/", "/dev/shm/", "/run/shm/", "/run/lock/", "/dev/mqueue/"}},
+	{folder: Shared, prefixes: []string{
+		"/tmp/", "/var/tmp/", "/usr/tmp/", "/dev/shm/", "/run/shm/", "/run/lock/", "/var/lock/", "/dev/mqueue/", "/var/crash/",
+		"/var/lib/php/session/", "/var/lib/php/sessions/", "/var/spool/samba/",
+	}},
 	{
 		folder:   WebRoot,
-		prefixes: []string{"/var/www/", "/srv/www/", "/usr/share/nginx/html/"},
+		prefixes: []string{"/var/www/", "/srv/www/", "/usr/share/nginx/html/", "/usr/local/nginx/html/", "/usr/local/openresty/nginx/html/"},
 		parts:    []string{"/wwwroot/", "/webapps/", "/htdocs/"},
 	},
 	{folder: Installed, prefixes: []string{"/opt/", "/usr/local/", "/snap/"}},

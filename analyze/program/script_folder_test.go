@@ -5,7 +5,9 @@ import "testing"
 func TestIsSiteScript(t *testing.T) {
 	for file, want := range map[string]bool{
 		`C:\Program Files\IT\a.ps1`:       true,
-		`D:\Scripts\a.ps1`:                true,
+		`D:\Scripts\a.ps1`:                false,
+		`\\10.1.2.3\netlogon\a.bat`:       false,
+		`\\a.example@80\sysvol\a.bat`:     false,
 		`\\gov.example\NETLOGON\a.bat`:    true,
 		"/opt/it/a.sh":                    true,
 		`D:\a.ps1`:                        false,
@@ -18,6 +20,11 @@ func TestIsSiteScript(t *testing.T) {
 		"/root/.x/a.sh":                   false,
 		"/root/../home/li/a.sh":           false,
 		"/proc/self/cwd/a.sh":             false,
+		"/run/user/1000/a.sh":             false,
+		"/usr/tmp/a.sh":                   false,
+		"/var/crash/a.sh":                 false,
+		"/var//lib/redis/a.sh":            false,
+		"/usr/local/nginx/html/a.sh":      false,
 		"/var/.x/a.sh":                    false,
 	} {
 		if got := IsSiteScript(file); got != want {

@@ -78,9 +78,23 @@ func (ev *evaluator) recordAnswer() {
 	view.answers.Record(view.Text(event.DNSQuestionName), view.resolved(), view.address(event.DestinationIP), view.at)
 }
 
-// hasUnprovenName reports whether the event's server has no name, or one that shows nothing about it.
+// hasUnprovenName reports whether the event's server has no name, or one that shows nothing about it. Anybody can
+// register a name that resolves, so it must not be new to the site.
 func (v *eventView) hasUnprovenName() bool {
-	return !v.answers.SupportsName(v.domainText(), v.endpoint(event.DestinationIP, event.DestinationPort), v.at)
+	name := v.domainText()
+	server := v.endpoint(event.DestinationIP, event.DestinationPort)
+	isUsed, isNew := v.census.LookUpName(name)
+	mayBeProxy := isUsed && !v.outside(server.Addr()) // a proxy resolves the name itself
+	return isNew || !mayBeProxy && !v.answers.SupportsName(name, server, v.at)
+}
+
+// hasUnfamiliarName reports whether the server's name is plausible, but the site's history or DNS does not bear it out.
+func (v *eventView) hasUnfamiliarName() bool {
+	if v.hasUnprovenName() {
+		return false
+	}
+	name := v.domainText()
+	return !v.census.IsFamiliarName(name) || !v.answers.ConfirmsName(name, v.address(event.DestinationIP), v.at)
 }
 
 func labelCalls(points []beacon.Point) map[string]string {

@@ -96,6 +96,7 @@ func TestDomainScenariosAndTheirNearMisses(t *testing.T) {
 		{"account-modification", nil, rpcCall + "samr.SamrSetInformationUser2 fengsui.dcerpc.req.stub_data_size=59", "59", "28"},
 		{"account-modification", nil, unboundReset, "557", "600"},
 		{"remote-driven-inside", nil, pcToServer + "fengsui.tunnel.sign=driven destination.port=2404", "driven", "driven " + industrial},
+		{"remote-driven-inside", nil, pcToServer + "fengsui.tunnel.sign=driven destination.port=80 destination.domain=lan", "lan", "qq.com"},
 		{"remote-driven", nil, outward + industrial + " fengsui.tunnel.sign=driven destination.port=443", "443", "2404"},
 		{"reverse-tunnel", nil, outward + "fengsui.tunnel.sign=reversed fengsui.tunnel.inner=ssh destination.port=4334", "45.", "10."},
 		{"web-shell-commands", series(1, 0, handler+"c=whoami"), handler + "c=ipconfig", "c=ipconfig", "f=ipconfig.txt"},

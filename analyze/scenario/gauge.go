@@ -61,7 +61,7 @@ var gauges = map[string]struct {
 	"forgery":   {make: func() gauge { return &forgery{} }, keep: dnswatch.Race},
 
 	"lone-script": {make: func() gauge { return &loneScript{} }, keep: loneScriptTTL},
-	"sweep":       {make: func() gauge { return &sweepGauge{} }, keep: sweepWindow},
+	"sweep":       {make: func() gauge { return &sweepGauge{} }, keep: slowSweepWindow},
 	"mail":        {make: func() gauge { return mailGauge{} }},
 }
 

@@ -23,6 +23,8 @@ const (
 	maxSiteScripts = 16
 	// loneScriptTTL is how long a site without requests is remembered.
 	loneScriptTTL = 7 * 24 * time.Hour
+	// maxFormPosts is how often one visitor may plausibly submit a form that nobody else uses.
+	maxFormPosts = 10
 )
 
 // scriptExtensions and wellKnownScripts are read-only. The latter belong to sites whose addresses only look static.
@@ -45,6 +47,20 @@ type scriptUse struct {
 	client   netip.Addr // the first one
 	posts    int        // by that client; 0 once the script is shared
 	isShared bool
+	// formPosts counts the posts that have named a static page. answerSizes has the first different sizes of their answers.
+	formPosts   int
+	answerSizes []string
+}
+
+// recordFormPost notes a post that names a static page, and reports whether the script has repeated an answer as a form
+// does. Any client can name a page, but commands have different outputs, and an intruder needs many.
+func (u *scriptUse) recordFormPost(answerSize string) (isRepeated bool) {
+	u.formPosts++
+	isRepeated = slices.Contains(u.answerSizes, answerSize)
+	if !isRepeated && len(u.answerSizes) < loneScriptPosts {
+		u.answerSizes = append(u.answerSizes, strings.Clone(answerSize))
+	}
+	return isRepeated && u.formPosts <= maxFormPosts
 }
 
 func (l *loneScript) add(_ *step, view *eventView) *reason {
@@ -66,7 +82,8 @@ func (l *loneScript) add(_ *step, view *eventView) *reason {
 		l.dynamicRequests++
 		return nil
 	}
-	if !isPost || isStaticPage(view.Text(event.HTTPRequestReferrer)) {
+	namesPage := isStaticPage(view.Text(event.HTTPRequestReferrer))
+	if !isPost || namesPage && use.recordFormPost(view.Text(event.HTTPResponseBodyBytes)) {
 		return nil
 	}
 	use.posts++

@@ -153,9 +153,11 @@ func (r *reader) step(mapping ast.Node) *step {
 	r.Members(mapping, form.Keys{
 		"match":     func(n ast.Node) { s.match = r.match(n) },
 		"direction": func(n ast.Node) { s.direction = form.OneOf(r.Reader, n, inbound, outbound, internal) },
-		"request":   func(n ast.Node) { s.request = form.OneOf(r.Reader, n, "exploit", "lookup", "guess", "unproven-name") },
-		"by":        func(n ast.Node) { s.keyFields = form.List(r.Reader, n, r.field) },
-		"dns":       func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
+		"request": func(n ast.Node) {
+			s.request = form.OneOf(r.Reader, n, "exploit", "lookup", "guess", "unproven-name", "unfamiliar-name")
+		},
+		"by":  func(n ast.Node) { s.keyFields = form.List(r.Reader, n, r.field) },
+		"dns": func(n ast.Node) { setGauge(form.OneOf(r.Reader, n, "generated", "tunnel", "flux", "forgery")) },
 		"sweep": func(n ast.Node) {
 			form.OneOf(r.Reader, n, "udp")
 			setGauge("sweep")

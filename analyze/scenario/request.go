@@ -18,7 +18,8 @@ var requestFilters = map[string]func(*eventView) bool{
 	"lookup":  func(v *eventView) bool { return v.webChecker().HasLookup(v.Event) },
 	"guess":   (*eventView).mayBeGuess,
 
-	"unproven-name": (*eventView).hasUnprovenName,
+	"unfamiliar-name": (*eventView).hasUnfamiliarName,
+	"unproven-name":   (*eventView).hasUnprovenName,
 }
 
 // These lists are read-only, and in lower case but for the methods.

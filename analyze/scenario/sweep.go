@@ -9,9 +9,10 @@ import (
 )
 
 const (
-	sweepWindow    = 4 * time.Minute
-	burstWindow    = 2 * time.Second
-	maxSweepProbes = 256 // for each source; the oldest probe is dropped
+	sweepWindow     = 4 * time.Minute
+	slowSweepWindow = 30 * time.Minute // for scannedPorts
+	burstWindow     = 2 * time.Second
+	maxSweepProbes  = 256 // for each source; the oldest probe is dropped
 
 	// These are the numbers of addresses that make a sweep. Peer-to-peer programs leave many datagrams unanswered too,
 	// but their peers have scattered addresses and ports, and are tried a few dozen a second.
@@ -42,11 +43,29 @@ var (
 	}
 )
 
+// isBusyClientPort reports whether browsers, calls, games, traceroute or peer-to-peer programs leave many datagrams to a
+// port unanswered. They never try a whole network, though.
+func isBusyClientPort(port uint16) bool {
+	switch port {
+	case 443, 3478, 4672, 15000, 17788, 30303, 41641, 51413:
+		return true
+	}
+	return port >= 6881 && port <= 6999 || port >= 27015 && port <= 27050 || port >= 33434 && port <= 33534
+}
+
 type sweepProbe struct {
 	address   netip.Addr
 	at        int64 // in Unix nanoseconds
 	port      uint16
 	isService bool // the port is one of scannedPorts
+}
+
+// window returns how long the probe counts.
+func (p sweepProbe) window() time.Duration {
+	if p.isService {
+		return slowSweepWindow
+	}
+	return sweepWindow
 }
 
 // sweepGauge detects a host that sends UDP probes to many outside addresses. It keeps the last probe of each address.
@@ -58,9 +77,13 @@ func (g *sweepGauge) add(_ *step, view *eventView) *reason {
 		address: target.Addr(), at: view.at.UnixNano(), port: target.Port(),
 		isService: slices.Contains(scannedPorts, target.Port()),
 	}
-	g.probes = slices.DeleteFunc(g.probes, func(p sweepProbe) bool { return p.address == latest.address })
+	g.probes = slices.DeleteFunc(g.probes, func(p sweepProbe) bool {
+		return p.address == latest.address || latest.at-p.at > int64(p.window())
+	})
 	if len(g.probes) == maxSweepProbes {
-		g.probes = slices.Delete(g.probes, 0, 1)
+		// Ordinary traffic must not push the probes of a sweep out.
+		oldest := max(slices.IndexFunc(g.probes, func(p sweepProbe) bool { return isBusyClientPort(p.port) }), 0)
+		g.probes = slices.Delete(g.probes, oldest, oldest+1)
 	}
 	g.probes = append(g.probes, latest)
 
@@ -72,7 +95,7 @@ func (g *sweepGauge) add(_ *step, view *eventView) *reason {
 		return nil
 	}
 	g.probes = nil
-	return newReason("%[2]d different addresses within %[1]s", "%s内探测了 %d 个不同的地址", sweepWindow, targets)
+	return newReason("%[2]d different addresses within %[1]s", "%s内探测了 %d 个不同的地址", latest.window(), targets)
 }
 
 // countTargets returns the number of addresses in the sweep that the latest probe completes, or 0 if there is none.
@@ -83,20 +106,23 @@ func (g *sweepGauge) countTargets(latest sweepProbe, sourcePort uint16) int {
 	for _, p := range g.probes {
 		// Flows do not end in the order of their last packets.
 		age := time.Duration(latest.at - p.at).Abs()
+		if p.isService && age <= slowSweepWindow {
+			services++
+		}
 		if age > sweepWindow {
 			continue
 		}
-		if p.isService {
-			services++
+		if subnet.Contains(p.address) {
+			neighbours++
+		}
+		if isBusyClientPort(p.port) {
+			continue
 		}
 		if p.port < minClientPort && p.port != dnsPort {
 			lowPorts++
 		}
 		if p.port == latest.port {
 			samePort++
-		}
-		if subnet.Contains(p.address) {
-			neighbours++
 		}
 		if age <= burstWindow {
 			burst++
@@ -123,7 +149,7 @@ func (g *sweepGauge) spansManyNetworks() bool {
 	networks := make([]netip.Prefix, 0, minPublicNetworks)
 	for _, p := range g.probes {
 		network := netip.PrefixFrom(p.address, 16).Masked()
-		if !slices.Contains(networks, network) {
+		if !isBusyClientPort(p.port) && !slices.Contains(networks, network) {
 			networks = append(networks, network)
 		}
 		if len(networks) == minPublicNetworks {

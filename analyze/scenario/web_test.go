@@ -39,7 +39,6 @@ func TestWebShellScenariosAndTheirNearMisses(t *testing.T) {
 		{"web-lone-script", posts, post + "2.php", "1.1.1.1", "1.1.1.2"},
 		{"web-lone-script", posts, post + "2.php", "POST", "GET"},
 		{"web-lone-script", posts, post + "2.php", "a2.php", "wp-cron.php"},
-		{"web-lone-script", posts, post + "2.php", ".php", ".php http.request.referrer=https://a.test/contact.html"},
 	} {
 		match := append(slices.Clone(c.before), at(0, c.last))
 		if play(detectorFor(t, shipped, c.name, &Memory{}), match...) == "" {
@@ -66,6 +65,31 @@ func TestLoneScriptsCountOnlyOnAStaticSite(t *testing.T) {
 	} {
 		if got := play(detectorFor(t, shipped, "web-lone-script", &Memory{}), slices.Concat(before, posts)...); got != "" {
 			t.Errorf("%s: got %s, want no alert", name, got)
+		}
+	}
+}
+
+func TestAReferrerAloneExcusesNoLoneScript(t *testing.T) {
+	const (
+		logged = "fengsui.logsource.category=webserver http.response.status_code=200 http.request.method="
+		post   = logged + "POST source.ip=1.1.1.1 http.request.referrer=https://a.test/contact.html url.path=/a.php"
+		size   = " http.response.body.bytes="
+	)
+	shipped := read(t, AllShipped)
+	visits := series(30, 0, logged+"GET source.ip=2.2.2.# url.path=/news/#.html")
+	for _, c := range []struct {
+		name  string
+		posts []*event.Event
+		want  bool
+	}{
+		{"a form refuses and then accepts", slices.Concat(series(3, 0, post+size+"90"), series(2, 0, post+size+"70")), false},
+		{"a form in a log without sizes", series(5, 0, post), false},
+		{"commands with different outputs", series(3, 0, post+size+"1#0"), true},
+		{"commands with padded outputs", series(12, 0, post+size+"4096"), true},
+	} {
+		got := play(detectorFor(t, shipped, "web-lone-script", &Memory{}), slices.Concat(visits, c.posts)...) != ""
+		if got != c.want {
+			t.Errorf("%s: got an alert %t, want %t", c.name, got, c.want)
 		}
 	}
 }

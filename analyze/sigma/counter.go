@@ -53,8 +53,15 @@ func (s *Set) NewCounter() *Counter {
 
 // Find calls found for each rule that e matches on its own, and for each correlation that e completes.
 func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
-	var forSums []Finding
-	isSingleAct := true
+	forSums, isSingleAct := ev.findWithoutSums(e, c, found)
+	if len(forSums) > 0 {
+		c.addUp(forSums, isSingleAct, found)
+	}
+}
+
+// findWithoutSums is like Find, but returns the findings that count for sums instead of adding them up.
+func (ev *Evaluator) findWithoutSums(e *event.Event, c *Counter, found func(Finding)) (forSums []Finding, isSingleAct bool) {
+	isSingleAct = true
 	ev.evaluate(e, func(r int32) {
 		// r is an index into ev.m, which holds the rules for the event's log source. A Silent rule reports no findings
 		// of its own and only feeds correlations. A rule with a Window is a correlation.
@@ -75,9 +82,7 @@ func (ev *Evaluator) Find(e *event.Event, c *Counter, found func(Finding)) {
 			c.count(ev, inputs, Repeats(ev.e), found)
 		}
 	})
-	if len(forSums) > 0 {
-		c.addUp(forSums, isSingleAct, found)
-	}
+	return forSums, isSingleAct
 }
 
 // Repeats returns how many events a log stands for: its event.count, as in "message repeated 5 times", or else 1.

@@ -3,6 +3,7 @@ package sigma
 import (
 	"cmp"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -75,14 +76,35 @@ type liveEvaluator struct {
 // notify people.
 func (l *liveEvaluator) Event(e *event.Event) {
 	l.findings = l.findings[:0]
-	l.evaluator.Find(e, l.counter, func(f Finding) {
+	collect := func(f Finding) {
 		if f.Rule.Level != "informational" {
 			l.findings = append(l.findings, f)
 		}
-	})
-	for _, f := range DropDuplicates(l.findings) {
-		l.emit(f.Alert())
 	}
+	forSums, isSingleAct := l.evaluator.findWithoutSums(e, l.counter, collect)
+	for _, f := range DropDuplicates(l.findings) {
+		if isExcepted := l.emitFinding(&f); isExcepted {
+			forSums = slices.DeleteFunc(forSums, func(other Finding) bool { return other.Rule == f.Rule })
+		}
+	}
+	if len(forSums) == 0 {
+		return
+	}
+	l.findings = l.findings[:0]
+	l.counter.addUp(forSums, isSingleAct, collect)
+	for _, sum := range l.findings {
+		l.emit(sum.Alert())
+	}
+}
+
+// emitFinding raises the alert of a finding. It reports whether an exception has dropped one that counts for sums.
+func (l *liveEvaluator) emitFinding(f *Finding) (isExcepted bool) {
+	a := f.Alert()
+	if f.Rule.AddsUp() {
+		a.OnSuppressed = func() { isExcepted = true }
+	}
+	l.emit(a)
+	return isExcepted
 }
 
 // alertLevels maps a Sigma rule's level to two fields of an alert: its Grade (low to critical) and its numeric

@@ -62,10 +62,11 @@ func (f *Finding) evaluateRoutine(a *activity.Activity) {
 type codeSource uint8
 
 const (
-	fromUnknown    codeSource = iota
-	fromScript                // anybody can write one, so it excuses only ordinary settings
-	fromSiteScript            // see program.IsSiteScript
-	fromManagement            // a management agent or a package manager
+	fromUnknown       codeSource = iota
+	fromScript                   // anybody can write one, so it lowers no finding
+	fromSignedProgram            // of a known vendor, in a folder that users can write to
+	fromSiteScript               // see program.IsSiteScript
+	fromManagement               // a management agent or a package manager
 )
 
 // situation is what is known about the circumstances of a finding.
@@ -87,9 +88,6 @@ func newSituation(e *event.Event, a *activity.Activity) situation {
 	return s
 }
 
-// scriptHeader matches the declarations of a PowerShell script. Deployment tools send scripts as text, without a path.
-var scriptHeader = lazyregexp.New(`(?im)^[ \t]*(#requires -|\.synopsis\b|\[cmdletbinding\(|param\s*\(|set-strictmode\b)`)
-
 func (s *situation) findSource() codeSource {
 	// On Windows, much malware comes as a package for the installer.
 	isPackage := s.origin == program.Installer && strings.HasPrefix(s.activity.ProgramPath, "/")
@@ -98,12 +96,12 @@ func (s *situation) findSource() codeSource {
 	switch {
 	case isPackage, s.origin == program.Management:
 		return fromManagement
-	case runBy == process.RunByScript, runBy == process.RunBySignedProgram, path != "" && !program.IsSiteScript(path):
+	case runBy == process.RunBySignedProgram:
+		return fromSignedProgram
+	case runBy == process.RunByScript, path != "" && !program.IsSiteScript(path):
 		return fromScript
 	case runBy == process.RunBySiteScript, path != "":
 		return fromSiteScript
-	case scriptHeader.MatchString(s.event.Text(event.PowershellFileScriptBlockText)):
-		return fromScript
 	}
 	return fromUnknown
 }
@@ -127,9 +125,20 @@ func (s *situation) isAmong(wanted rule.Routine) bool {
 		wanted&rule.RoutineInPowerShell != 0 && isPowerShell ||
 		wanted&(rule.RoutineIfLoaded|rule.RoutineInScript|rule.RoutineSetting) != 0 && s.isOnlyOffered() ||
 		wanted&rule.RoutineInScript != 0 && s.source >= fromSiteScript ||
-		wanted&rule.RoutineSetting != 0 && s.source >= fromScript ||
+		wanted&rule.RoutineSetting != 0 && s.isOrdinarySetting() ||
 		wanted&rule.RoutineFromVendor != 0 && s.fetchesOnlyFrom(s.isTrusted)
 }
+
+// isOrdinarySetting reports whether a match of a rule about settings is only a weak signal. That holds for all PowerShell
+// code, typed or in a file. The events of the process, the cmdlet or the change itself are rated on their own.
+func (s *situation) isOrdinarySetting() bool {
+	isPowerShell := s.event.Find(event.PowershellFileScriptBlockText) != nil
+	return s.source >= fromSignedProgram || isPowerShell && !oddDownloadPattern.MatchString(s.activity.Command)
+}
+
+// oddDownloadPattern matches the download of a script without encryption or into memory, and any download by IP address.
+var oddDownloadPattern = lazyregexp.New(`(http|^\(?new-object \S+downloadstring\(https)://[^ ,)]+\.(ps1|vbs|hta|bat|dll|scr|bin)\b|` +
+	`https?://\d+\.\d+\.\d+\.\d+[:/]`)
 
 // strayCodePattern matches a program or a script in a folder that everybody can write to. Normalized commands lack ".exe".
 var strayCodePattern = lazyregexp.New(`(\\users\\public|env:public|%public%|\\perflogs|\\windows\\tasks)\\([\w\\-]+)` +

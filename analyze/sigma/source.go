@@ -135,6 +135,9 @@ var sysmonCategories = map[uint64]string{
 	28: "file_block_shredding", 29: "file_executable_detected", 255: "sysmon_error",
 }
 
+// ServiceOfChannel returns the name that rules give to a log of Windows, or "" if they have none.
+func ServiceOfChannel(channel string) string { return windowsOrigin(channel, 0).Service }
+
 // windowsOrigin derives an event's origin from its channel and id. Channel names are case-insensitive, because some
 // forwarders write "security".
 func windowsOrigin(channel string, id uint64) Origin {

@@ -57,7 +57,7 @@ func (r *Rule) mayCountFor(sum rule.CorrelationType) bool {
 	case r.Window != nil:
 		return false
 	case sum == rule.WeakSignalCount:
-		return r.Level == "low"
+		return r.Level == "low" || r.Level == "medium" && r.Routine&rule.RoutineSetting != 0
 	}
 	return r.Level == "low" || r.Level == "medium" || r.Level == "high" && r.Routine != 0
 }
@@ -75,7 +75,7 @@ func (f *Finding) valueFor(link sumLink) string {
 	case f.isLeftOutOfSums, level != "low" && level != "medium":
 		return ""
 	case link.sum.Window.Sum == rule.WeakSignalCount:
-		if f.Execution == "" || f.source != fromUnknown || hasUnloggedShell(f.Event) {
+		if level != "low" || f.Execution == "" || f.source != fromUnknown || hasUnloggedShell(f.Event) {
 			return ""
 		}
 		return f.Rule.Key()

@@ -1,8 +1,10 @@
 package webattack
 
 import (
+	"net/netip"
 	"net/url"
 	"testing"
+	"time"
 
 	"fengsui/analyze/webattack/webtest"
 )
@@ -28,5 +30,26 @@ func TestAFindingNamesTheParameterOfTheReferrer(t *testing.T) {
 	const want = "GET /: Referer parameter id has a UNION query (decoded: URL)"
 	if len(found) != 1 || found[0].explanation("GET /").EN != want {
 		t.Errorf("got %+v, want %q", found, want)
+	}
+}
+
+func TestARealPageExcusesOnlyAPathThatTheSiteHasHad(t *testing.T) {
+	const signs signSet = 1<<signScript | 1<<signBrowserName | 1<<signBrowserHeaders | 1<<signResponseMislabelled |
+		1<<signPage | 1<<signPageHeader
+	start := time.Unix(1_800_000_000, 0)
+	for firstDay, want := range map[int]certainty{1: noShell, 9: suspectedShell} {
+		tracker := newShellTracker()
+		tracker.addPage(1, start)
+		got := noShell
+		for i, day := range []int{firstDay, 9, 9} {
+			report := tracker.record(&opaqueExchange{
+				endpoint: 2, client: netip.MustParseAddr("10.1.1.10"), at: start.AddDate(0, 0, day),
+				signs: signs, requestBytes: minCodeBytes, request: uint64(i + 1),
+			})
+			got = max(got, report.certainty)
+		}
+		if got != want {
+			t.Errorf("first used on day %d: got the certainty %d, want %d", firstDay, got, want)
+		}
 	}
 }

@@ -93,6 +93,12 @@ func (s *scanner) scanTarget(uri string) {
 	// Strip the scheme and host from an absolute URL.
 	if schemeLen := strings.Index(path, "://"); schemeLen > 0 && schemeLen <= len("https") && path[0] != '/' {
 		path = path[schemeLen+len("://"):]
+		// Servers log the host too, and no real one has these characters.
+		if host, _, _ := strings.Cut(path, "/"); strings.ContainsAny(host, "{(`<'|") {
+			s.part = partRequestLine
+			s.name = ""
+			s.scanValue(path)
+		}
 		path = path[max(0, strings.IndexByte(path, '/')):]
 	}
 	s.part = partPath

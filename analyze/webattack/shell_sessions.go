@@ -28,6 +28,8 @@ const (
 
 	// sessionTimeout ends an idle session. It is also the interval at which a continuing session is reported again.
 	sessionTimeout = time.Hour
+	// pathLearningTime is how long traffic is watched before the paths that pages call are taken to be known.
+	pathLearningTime = 7 * 24 * time.Hour
 
 	// These are the scores from which certaintyOf suspects a web shell, and from which it is certain of one.
 	suspectScore = 7
@@ -61,6 +63,7 @@ type opaqueExchange struct {
 type trackedPath struct {
 	key      uint64
 	lastSeen time.Time
+	isLate   bool // it has appeared after pathLearningTime
 	clients  [manyClients]netip.Addr
 	session  shellSession
 }
@@ -84,6 +87,8 @@ type shellTracker struct {
 	// header to look like a browser, and this table tells such a page from a real one. A collision replaces the older
 	// page.
 	pages [maxPages]atomic.Uint64
+	// firstPageTime is when the first page was seen, in Unix seconds, or 0.
+	firstPageTime atomic.Int64
 
 	mu        sync.Mutex
 	endpoints *[endpointSets][endpointWays]trackedPath // allocated on first use
@@ -98,10 +103,11 @@ func (t *shellTracker) pathKey(server netip.AddrPort, path string) uint64 {
 	return maphash.Comparable(t.seed, server) ^ t.hash(path)
 }
 
-func (t *shellTracker) addPage(key uint64) {
+func (t *shellTracker) addPage(key uint64, at time.Time) {
 	// Most pages are known already. Skipping their store avoids invalidating the other processors' caches.
 	if slot := &t.pages[key%maxPages]; slot.Load() != key {
 		slot.Store(key)
+		t.firstPageTime.CompareAndSwap(0, at.Unix())
 	}
 }
 
@@ -122,6 +128,9 @@ func (t *shellTracker) record(x *opaqueExchange) shellReport {
 	if x.at.Sub(e.lastSeen).Abs() > sessionTimeout {
 		e.session = shellSession{}
 	}
+	if first := t.firstPageTime.Load(); first != 0 && e.lastSeen.IsZero() {
+		e.isLate = x.at.Sub(time.Unix(first, 0)) > pathLearningTime
+	}
 	e.lastSeen = x.at
 	clients := e.addClient(x.client)
 	s := &e.session
@@ -134,6 +143,10 @@ func (t *shellTracker) record(x *opaqueExchange) shellReport {
 	// Further clients of the same path count against a web shell.
 	signs.addIf(clients > 1, signSecondClient)
 	signs.addIf(clients >= manyClients, signManyClients)
+	// An intruder can name a real page too, but cannot make his script an old one.
+	if e.isLate && clients == 1 {
+		signs &^= 1 << signPage
+	}
 	signs = signs.resolvePageHeader()
 
 	found := certaintyOf(signs, s.exchanges)

@@ -39,7 +39,7 @@ const (
 	signNamedProgram // the user agent names a particular program, and neither a browser nor an HTTP package
 	signTypesFit     // the content types are those of a JSON or XML call, or of a particular protocol
 	signPage         // a web page has made the request
-	signPageHeader   // a header such as Origin says so, but the referrer does not
+	signPageHeader   // a header says so, but the server was not seen to deliver the page
 	signPublicServer // the server is on the Internet
 	signOutbound     // a local client calls a server on the Internet by name
 	signSecondClient // a second client uses the same path
@@ -118,7 +118,8 @@ func (s signSet) resolvePageHeader() signSet {
 	const pagelessSigns signSet = 1<<signSessionCookie | 1<<signBrowserName | 1<<signBrowserHeaders
 	sendsCode := s.has(signLargeRequests) && s.has(signFixedKey)
 	printsResult := s.has(signResponseMislabelled) && (sendsCode || s.has(signUploadDirectory))
-	if !s.has(signPageHeader) || s&protocolSigns != 0 || printsResult {
+	isHeaderTrusted := s.has(signPageHeader) && s&protocolSigns == 0 && !printsResult
+	if !s.has(signPage) && !isHeaderTrusted {
 		return s
 	}
 	return s&^pagelessSigns | 1<<signPage
@@ -211,8 +212,8 @@ func pathSigns(r *http.Request) (signs signSet) {
 	return signs
 }
 
-// clientSigns returns the signs in the headers of a request. fromPage is set if a web page has made the request.
-func clientSigns(r *http.Request, fromPage bool) (signs signSet) {
+// clientSigns returns the signs in the headers of a request.
+func clientSigns(r *http.Request) (signs signSet) {
 	agent := headerValue(&r.Message, "user-agent")
 	claimsBrowser := strutil.ContainsAny(agent, browserEngines...) || strings.HasPrefix(agent, "Opera/") ||
 		agent == "Mozilla/5.0"
@@ -220,10 +221,6 @@ func clientSigns(r *http.Request, fromPage bool) (signs signSet) {
 	signs.addIf(!claimsBrowser && agent != "" && !strutil.HasAnyPrefix(agent, libraryAgents...), signNamedProgram)
 	cookie := unsafeString(r.Cookie)
 	signs.addIf(strings.HasSuffix(cookie, ";") || strutil.ContainsAny(cookie, cookieAttributes...), signMalformedCookie)
-	if fromPage {
-		signs.addIf(true, signPage)
-		return signs
-	}
 	signs.addIf(r.Get("origin") != nil || r.Get("sec-fetch-site") != nil || r.Get("x-requested-with") != nil, signPageHeader)
 	signs.addIf(strutil.ContainsAny(cookie, sessionCookies...), signSessionCookie)
 	signs.addIf(claimsBrowser, signBrowserName)

@@ -28,9 +28,9 @@ func (in *inspector) inspectForShell(p *packet.Packet, f *flow.Flow, t *http.Tra
 	tracker := in.detector.shells
 	status := t.Response.Status
 	isRedirect := status/100 == 3
-	// Remember the pages that exist, so that comesFromPage can recognize a made-up referrer.
+	// Remember the pages that exist, so that referrerSigns can recognize a made-up referrer.
 	if string(t.Request.Method) == "GET" && (status == 200 || status == 304) && isPageResponse(&t.Response) {
-		tracker.addPage(tracker.pathKey(f.Server, requestPath(&t.Request)))
+		tracker.addPage(tracker.pathKey(f.Server, requestPath(&t.Request)), p.Time)
 	}
 	// Web shells may pretend to be missing or broken, so most other statuses count.
 	if status < 200 || isRedirect || status == 401 || status == 407 {
@@ -50,7 +50,8 @@ func (in *inspector) inspectForShell(p *packet.Packet, f *flow.Flow, t *http.Tra
 		x.client = via.ForwardedFor[n-1]
 	}
 	x.signs |= pathSigns(&t.Request)
-	x.signs |= clientSigns(&t.Request, tracker.comesFromPage(f, &t.Request))
+	x.signs |= clientSigns(&t.Request)
+	x.signs |= tracker.referrerSigns(f, &t.Request)
 	x.signs |= addressSigns(f, &t.Request, via.ServerIsProxy)
 	report := tracker.record(&x)
 	if report.certainty == noShell {
@@ -163,19 +164,26 @@ func (in *inspector) findOpaqueHeaders(r *http.Request) (longest opaqueData, has
 	return longest, hash
 }
 
-// comesFromPage reports whether a request's referrer shows that a browser sent it from one of the website's pages.
-func (t *shellTracker) comesFromPage(f *flow.Flow, r *http.Request) bool {
+// referrerSigns returns signPageHeader if a request's referrer may be one of the website's pages, and also signPage if it is.
+func (t *shellTracker) referrerSigns(f *flow.Flow, r *http.Request) (signs signSet) {
+	const knownPage signSet = 1<<signPage | 1<<signPageHeader
 	_, referrer, _ := strings.Cut(headerValue(&r.Message, "referer"), "://")
 	referrer, _, _ = strings.Cut(referrer, "?")
 	slash := strings.IndexByte(referrer, '/')
 	if slash < 0 || !strutil.HasPrefixFold(referrer, unsafeString(r.Host)) {
-		return false
+		return 0
 	}
 	page, target := referrer[slash:], requestPath(r)
 	// A form may post to its own page. Web shell clients also name the script itself, but send a single value.
 	if page == target {
 		body := unsafeString(r.Body.Data)
-		return looksLikeForm(body) && strings.Contains(body, "&")
+		if looksLikeForm(body) && strings.Contains(body, "&") {
+			return knownPage
+		}
+		return 0
+	}
+	if t.hasPage(t.pathKey(f.Server, page)) {
+		return knownPage
 	}
 	// Web shell clients make up a referrer by changing the script's name. Such a page counts only if it exists.
 	pageDirectory, pageName := path.Split(page)
@@ -183,7 +191,8 @@ func (t *shellTracker) comesFromPage(f *flow.Flow, r *http.Request) bool {
 	suffix := path.Ext(target)
 	isSibling := pageDirectory == targetDirectory && pageName != ""
 	mayBeMadeUp := isSibling && (suffix == "" || strings.EqualFold(path.Ext(page), suffix))
-	return !mayBeMadeUp || t.hasPage(t.pathKey(f.Server, page))
+	signs.addIf(!mayBeMadeUp, signPageHeader)
+	return signs
 }
 
 // newAlert builds the alert for a web shell. The caller adds where it was seen.

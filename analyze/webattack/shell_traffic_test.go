@@ -228,6 +228,7 @@ func TestWebShellSessionsAreFound(t *testing.T) {
 		"multipart": codeShell.withCodecs(chain(aesBase64, inPart), aesBase64).
 			withTypes("multipart/form-data; boundary=b1", htmlType),
 		"made-up referrer": codeShell.withRequest("/a.php", browserHeaders+"Referer: http://10.2.2.20:8080/Y7.php\r\n"),
+		"unseen page":      codeShell.withRequest("/a.php", browserHeaders+"Referer: http://10.2.2.20:8080/index.html\r\n"),
 		"made-up origin":   codeShell.withRequest("/uploads/a.php", browserHeaders+"Origin: http://10.2.2.20:8080\r\n"),
 		"made-up program": loaderShell.withRequest("/a.jsp", "User-Agent: Office/2\r\nX-Requested-With: a\r\n").
 			withCodecs(aesBase64, chain(aesBase64, inTags)),

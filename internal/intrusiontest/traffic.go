@@ -22,15 +22,19 @@ func decodeHex(text string) []byte {
 
 // lookUp returns the step in which the site's DNS server gives a host's address.
 func lookUp(host, address string) Step {
+	return resolveName("10.20.9.9", "10.20.0.53", host+".corp.example", address)
+}
+
+func resolveName(clientAddress, serverAddress, name, address string) Step {
 	return Step{traffic: func(c *packettest.Capture) {
 		var question []byte
-		for label := range strings.SplitSeq(host+".corp.example", ".") {
+		for label := range strings.SplitSeq(name, ".") {
 			question = append(append(question, byte(len(label))), label...)
 		}
 		question = append(question, decodeHex("00 0001 0001")...)
 		answer := append(decodeHex("c00c 0001 0001 00000258 0004"), netip.MustParseAddr(address).AsSlice()...)
-		client := netip.MustParseAddrPort("10.20.9.9:50000")
-		server := netip.MustParseAddrPort("10.20.0.53:53")
+		client := netip.MustParseAddrPort(clientAddress + ":50000")
+		server := netip.MustParseAddrPort(serverAddress + ":53")
 		c.UDP(client, server, slices.Concat(decodeHex("0001 0100 0001 0000 0000 0000"), question))
 		c.UDP(server, client, slices.Concat(decodeHex("0001 8580 0001 0001 0000 0000"), question, answer))
 	}}

@@ -34,7 +34,6 @@ const (
 // rareActs lists the activities that may raise alerts of level medium or worse, with the rules that they raise.
 // Administrators do these rarely and intruders often, so a person should look. Their daily rates are in officeday.
 var rareActs = map[string]string{
-	"account-report":            "windows-domain-discovery",
 	"antivirus-exclusion":       "windows-defender-weakened",
 	"clear-full-log":            "windows-log-cleared",
 	"controller-password":       "windows-zerologon",

@@ -1,6 +1,7 @@
 package logrules
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/binary"
 	"regexp"
@@ -177,15 +178,39 @@ func (s commandSample) listLinuxLaunches(turn int) (events []*event.Event) {
 
 var levelOrder = []string{"no match", "informational", "low", "medium", "high", "critical"}
 
-// rulesAboutTheProcess judge the started process itself: its file, its account, its parent or how its line is spelled.
-// A launcher's event says nothing about these, and the process has an event of its own.
+// rulesAboutTheProcess need the account, the file or the exact line of a process. Only its own event shows these, so they
+// must match that event below each launcher.
 var rulesAboutTheProcess = []string{
-	"windows-database-shell", "windows-dcom-execution", "windows-empty-host-process", "windows-file-name-reversed",
-	"windows-office-shell", "windows-script-starts-payload", "windows-server-interpreter", "windows-service-starts-script",
-	"windows-shortcut-runs-command", "windows-spooler-shell", "windows-system-name-misplaced", "windows-system-process-starts-shell",
-	"windows-system-shell", "windows-task-starts-stray-code", "windows-uac-elevated-parent", "windows-service-account-explores",
-	"windows-command-disguised", "windows-archive-starts-script",
+	"windows-dcom-execution", "windows-empty-host-process", "windows-system-name-misplaced", "windows-system-shell",
 }
+
+// launcherPaths holds the usual places of the launchers that are not in System32.
+var launcherPaths = map[string]string{
+	"pwsh":   `C:\Program Files\PowerShell\7\pwsh.exe`,
+	"psexec": `C:\Program Files\Sysinternals\psexec.exe`,
+}
+
+// listChildren returns the events of the sample's process below a launcher, in the ways that launchers pass on a line.
+func (s commandSample) listChildren(launcher *event.Event) (events []*event.Event) {
+	path, arguments := cmdline.CutProgram(s.text(), "")
+	parent := launcher.Text(event.ProcessExecutable)
+	for _, line := range []string{s.text(), `"` + path + `"  ` + arguments, program.Name(path) + arguments} {
+		e := s.withText(line)
+		for _, name := range []event.Name{event.ProcessParentExecutable, event.ProcessParentName, event.ProcessParentCommandLine} {
+			e.Remove(name)
+		}
+		e.Str(event.ProcessParentExecutable, cmp.Or(launcherPaths[program.Name(parent)], parent))
+		e.Str(event.ProcessParentCommandLine, launcher.Text(event.ProcessCommandLine))
+		events = append(events, e)
+	}
+	return events
+}
+
+// rulesAboutSpelling judge a line as it was written. They take every form that leaves the sample's text as it is.
+var rulesAboutSpelling = []string{"windows-command-disguised", "windows-file-name-reversed"}
+
+// rulesAboutScriptBlocks read only event 4104. On a command line, another rule reports the same act.
+var rulesAboutScriptBlocks = []string{"windows-installer-fetched", "windows-autostart-added", "windows-powershell-harmful-setting"}
 
 func TestRulesAboutCommandsHoldInScriptsAndLaunchers(t *testing.T) {
 	set, _ := sigma.Compile(Files(nil), rule.Options{}) // another test checks that none is refused
@@ -207,11 +232,7 @@ func TestRulesAboutCommandsHoldInScriptsAndLaunchers(t *testing.T) {
 	for _, s := range readCommandSamples(t, evaluator) {
 		// An informational rule counts starts for a correlation, and would count a launcher's command twice.
 		want := findLevel(s.rule, s.event)
-		if levelOrder[want] == "informational" || slices.Contains(rulesAboutTheProcess, s.rule) {
-			continue
-		}
-		// Windows itself writes the command line of a debugger at the logon screen.
-		if s.rule == "windows-sticky-keys" && program.Name(s.event.Text(event.ProcessParentExecutable)) == "winlogon" {
+		if levelOrder[want] == "informational" {
 			continue
 		}
 		var events []*event.Event
@@ -220,9 +241,18 @@ func TestRulesAboutCommandsHoldInScriptsAndLaunchers(t *testing.T) {
 		} else {
 			events = s.listLinuxLaunches(turn)
 		}
-		// On a command line, the stricter windows-powershell-fetches-program reports the same act.
-		if s.rule == "windows-installer-fetched" {
+		if slices.Contains(rulesAboutTheProcess, s.rule) {
+			var children []*event.Event
+			for _, launcher := range events {
+				children = append(children, s.listChildren(launcher)...)
+			}
+			events = children
+		}
+		if slices.Contains(rulesAboutScriptBlocks, s.rule) {
 			events = events[:len(powerShellForms)]
+		}
+		if slices.Contains(rulesAboutSpelling, s.rule) {
+			events = slices.DeleteFunc(events, func(e *event.Event) bool { return !strings.Contains(e.Text(s.field), s.text()) })
 		}
 		count := len(events)
 		missed := slices.DeleteFunc(events, func(e *event.Event) bool { return findLevel(s.rule, e) >= want })

@@ -226,6 +226,15 @@ var directoryDescriptions = map[string]description{
 				" may have been guessed.",
 		},
 	},
+	"kerberos-slow-spray": {
+		category: "spreading", victim: alert.SideDestination, advice: askTheOwner,
+		proves: attackerIsSuspect(evidence.CredentialTheft),
+		meaning: builtin.Text{
+			ZH: "同一来源在几分钟内尝试至少五个账户被拒，随后取得了一个账户的票据。代多人登录的网关也可能如此。",
+			EN: "Within minutes, one source was refused for five accounts or more, and then got the ticket of one. A gateway" +
+				" that logs in for many people may do so too.",
+		},
+	},
 	"kerberos-enumeration": {
 		category: "spreading", victim: alert.SideDestination, advice: checkTheInventory,
 		proves: attackerIsSuspect(evidence.Attacking),

@@ -74,6 +74,10 @@ func TestFormsOfUDPSweeps(t *testing.T) {
 		})},
 		{"changing ports in one network", found, sweep(inside, adjacent, 120, tenth, anyPort)},
 		{"changing ports at once", found, sweep(inside, scattered, 250, 0, anyPort)},
+		{"the port of QUIC in one network", found, sweep(inside, adjacent, 120, tenth, silent(443))},
+		{"blocked QUIC", "", sweep(inside, scattered, 250, 0, silent(443))},
+		{"a slow sweep", found, sweep(inside, scattered, 25, time.Minute, silent(1900))},
+		{"amplifiers that answer", found, sweep(inside, scattered, 25, 0, func(r *recording, _ int) { r.sendUDP(19, ">?", "<!") })},
 		{"peers that have left", "", sweep(inside, scattered, 250, tenth/3, anyPort)},
 		{"a server's answers alone", "", sweep(inside, scattered, 250, 0, func(r *recording, i int) {
 			r.clientPort = 1193
@@ -119,6 +123,17 @@ func TestFormsOfKerberosSprays(t *testing.T) {
 			}
 		}
 	}
+}
+
+func TestAKerberosSprayThatDoesNotWaitForAnswers(t *testing.T) {
+	const wrongPassword = 24
+	streams := []string{">", "<"}
+	for i := range 4 {
+		for side, message := range loginKerberos(numberedUser(i), wrongPassword) {
+			streams[side] += big32(len(message)-1) + message[1:]
+		}
+	}
+	checkTrafficCases(t, []trafficCase{{"one connection", "kerberos-spraying", func(r *recording) { r.sendTCP(88, streams...) }}})
 }
 
 // encodeCall returns a DCE/RPC request (kind 0) or response (kind 2).
@@ -220,9 +235,17 @@ func TestCommandsAfterTheFirstBytesOfTelnet(t *testing.T) {
 
 func TestAServerNameLowersADrivenConnectionOnlyIfItIsCredible(t *testing.T) {
 	const medium, low, name = "remote-driven remote-driven-named", "remote-driven-named", "www.example.com"
+	const unfamiliar = "remote-driven-named remote-driven-unfamiliar"
 	withLength := func(data string) string { return big16(len(data)) + data }
 	handshake := func(kind int, rest string) []byte {
 		return []byte("\x16\x03\x03" + withLength(oneByte(kind)+"\x00"+withLength("\x03\x03"+zeroBytes(33)+rest)))
+	}
+	connect := func(r *recording, name string, port uint16) *packettest.Conversation {
+		session := r.TCP(r.between("10.1.1.10", calledServer).nextEnds(port)).Handshake()
+		extension := zeroBytes(2) + withLength(withLength("\x00"+withLength(name)))
+		session.Send(packet.ToServer, handshake(1, "\x00\x02\x13\x01\x01\x00"+withLength(extension)))
+		session.Send(packet.ToClient, handshake(2, "\x13\x01\x00"+withLength("\x00\x2b\x00\x02\x03\x04")))
+		return session
 	}
 	// The name is looked up once a day, with the given answers.
 	drive := func(name string, port uint16, answers ...string) func(*recording) {
@@ -231,10 +254,7 @@ func TestAServerNameLowersADrivenConnectionOnlyIfItIsCredible(t *testing.T) {
 				r.Now = r.Now.Add(25 * time.Hour)
 				r.lookUp("10.1.1.53", name, address)
 			}
-			session := r.TCP(r.between("10.1.1.10", calledServer).nextEnds(port)).Handshake()
-			extension := zeroBytes(2) + withLength(withLength("\x00"+withLength(name)))
-			session.Send(packet.ToServer, handshake(1, "\x00\x02\x13\x01\x01\x00"+withLength(extension)))
-			session.Send(packet.ToClient, handshake(2, "\x13\x01\x00"+withLength("\x00\x2b\x00\x02\x03\x04")))
+			session := connect(r, name, port)
 			r.repeat(8, 5*time.Second, func(i int) {
 				session.Send(packet.ToClient, []byte(encodeTLSRecord(40+3*i)))
 				session.Send(packet.ToServer, []byte(encodeTLSRecord(300+130*i)))
@@ -242,13 +262,30 @@ func TestAServerNameLowersADrivenConnectionOnlyIfItIsCredible(t *testing.T) {
 			session.Close()
 		}
 	}
+	afterAWeek := func(then func(*recording)) func(*recording) {
+		return func(r *recording) {
+			r.repeat(8, 25*time.Hour, func(int) { connect(r, name, 443).Close() })
+			then(r)
+		}
+	}
 	checkTrafficCases(t, []trafficCase{
+		{"a name that is new to the site", medium, afterAWeek(drive("www.example.net", 443, calledServer))},
+		{"a name that the site has used", low, afterAWeek(drive(name, 443, calledServer))},
+		{"the address of another name", medium, func(r *recording) {
+			r.lookUp("10.1.1.53", name, "198.51.100.1")
+			r.Now = r.Now.Add(25 * time.Hour)
+			r.lookUp("10.1.1.53", name, "198.51.100.1")
+			r.lookUp("10.1.1.53", "www.example.net", calledServer)
+			drive(name, 443)(r)
+		}},
 		{"no public name", medium, drive("localhost", 443)},
 		{"an invented suffix", medium, drive("server.lan", 443)},
 		{"dynamic DNS", medium, drive("a.f3322.net", 443, calledServer)},
 		{"an unusual port without a lookup", medium, drive(name, 4444)},
 		{"another server's name", medium, drive(name, 443, "198.51.100.1", "198.51.100.1")},
-		{"the server's own name", low, drive(name, 4444, calledServer, calledServer)},
-		{"a lookup before the capture", low, drive(name, 8883)},
+		{"the server's own name, at a new site", unfamiliar, drive(name, 4444, calledServer, calledServer)},
+		{"a lookup before the capture", unfamiliar, drive(name, 8883)},
+		{"a known service, at a new site", low, drive("a.dingtalk.com", 443, calledServer)},
+		{"its name without a lookup", unfamiliar, drive("a.dingtalk.com", 443)},
 	})
 }

@@ -115,6 +115,15 @@ var tunnelDescriptions = map[string]description{
 				"centre do so. Check that the centre is yours.",
 		},
 	},
+	"remote-driven-unfamiliar": {
+		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
+		proves: nothing,
+		meaning: builtin.Text{
+			ZH: "对端总是先发话，主机再回以更多数据。本单位的访问历史或 DNS 尚不能印证对端的域名，请核实它是否为已批准的服务。",
+			EN: "The far end speaks first and the host answers with more data. The site's history or DNS does not yet bear out " +
+				"the server's name. Check that it is an approved service.",
+		},
+	},
 	"remote-driven-named": {
 		category: "command-and-control", victim: alert.SideSource, advice: checkTheTunnel,
 		proves: nothing,

@@ -18,6 +18,7 @@ func TestAShortKerberosSpray(t *testing.T) {
 	}
 	checkTrafficCases(t, []trafficCase{
 		{"mixed", both, spray(time.Second, unknown, wrong, revoked, unknown)},
+		{"with pauses", "kerberos-slow-spray", spray(20*time.Second, unknown, wrong, unknown, wrong, wrong)},
 		{"a mistyped name and password", "", spray(3*time.Second, unknown, unknown, wrong)},
 		{"a terminal server", "", spray(20*time.Second, wrong, unknown, wrong, wrong)},
 	})

@@ -43,6 +43,7 @@ type Reader struct {
 	sheetSubjects  map[string]subject          // by sheet: whether it lists threats, victims or harmless values
 	place          func() string               // describes the position of the current row, such as "line 7"
 	rowSkipped     bool                        // the current row is already counted in Skipped
+	takesUnsure    bool
 	tlp            string
 	tlpText        string // the text that states tlp, the sharing mark of the whole file
 }

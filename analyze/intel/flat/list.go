@@ -77,7 +77,7 @@ func (c labelCache) holdsValue(text string) bool {
 // ReadList is like the function ReadList. It also updates r's counts, such as the rows read (Rows) and the values
 // accepted (Taken).
 func (r *Reader) ReadList(text string) bool {
-	if r.labels.isUnknownTable(text) {
+	if !r.takesUnsure && r.labels.isUnknownTable(text) {
 		return false
 	}
 	r.ReadTitles(text)
@@ -171,6 +171,9 @@ var (
 	numberedValue = lazyregexp.New(`^(\d{1,4})[.．]([^.．]+[.．].+)$`)
 	// fileHeading matches a heading that announces file names, such as 文件名 (file name) or 恶意文件 (malicious file).
 	fileHeading = lazyregexp.New(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
+	// updateHeading matches a heading that announces a vendor's link to a fixed version.
+	updateHeading = lazyregexp.New(`(?:厂商|官方|升级|新版|修复|补丁).*(?:地址|链接|网址)(?:如下|为)?[:：]?$`)
+	hostileWord   = lazyregexp.New(hostileWords + `|伪装|冒充|假冒`)
 	// fileName matches file extensions, some of which are also top-level domains.
 	fileName = lazyregexp.New(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	// listNumberPrefix matches a list number, such as "2.", regardless of the text that follows it.
@@ -184,7 +187,7 @@ func (l *listReader) readLine(line, rest string) {
 		l.skip("line", "longer than 8 KiB", line)
 		return
 	}
-	text, fields, comment := splitLine(l.stripNumber(line, rest))
+	text, fields, comment := splitLine(l.stripNumber(separateItemNumbers(line), rest))
 	defaultLabel := l.section
 	// only digests take their kind from the heading, since different digests can look alike
 	if !isDigest(defaultLabel.kind) {
@@ -220,6 +223,9 @@ func (l *listReader) readLine(line, rest string) {
 	// The line does not hold the section's kind of digest, so try again without assuming a kind.
 	if p.values == nil && defaultLabel.kind != "" && defaultLabel.kind != threat.Domain {
 		p = l.labels.readPhrase(text, label{role: defaultLabel.role})
+	}
+	if l.takesUnsure && l.section.role != bystander {
+		p.acceptUnsure()
 	}
 	l.prevHadValue = p.values != nil
 	if len(p.values)+len(p.malformed)+len(p.unsure)+len(p.bystanders) == 0 {
@@ -269,6 +275,8 @@ func (l *listReader) readHeading(line string, p phrase) {
 	case nameLabel.role == bystander && len(name) <= headingBytesMax:
 		// A short heading begins a section of victims or contacts.
 		l.section = nameLabel
+	case updateHeading.MatchString(line) && !hostileWord.MatchString(strings.ToLower(line)):
+		l.section = label{role: bystander}
 	case p.leadingLabel.role == hostile, p.leadingLabel.role == neutral && l.section.role != bystander:
 		// A heading for the attacker always begins a section. One that names only a kind does not end a section of
 		// victims.

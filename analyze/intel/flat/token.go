@@ -29,6 +29,8 @@ const ipv4 = `\d{1,3}(?:\.\d{1,3}){3}`
 var (
 	// spacedRange matches an address range such as "10.0.0.1 - 10.0.0.9" or "10.0.0.1~9".
 	spacedRange = lazyregexp.New(`(` + ipv4 + `)(?: *[-~—–至]+ *(` + ipv4 + `)|[~—–至]+(\d{1,3})\b)`)
+	// spacedAddress matches an address that is defanged with spaces, such as "10 .0 .0 .1".
+	spacedAddress = lazyregexp.New(`\b(\d{1,3}) \. ?(\d{1,3}) \. ?(\d{1,3}) \. ?(\d{1,3})\b`)
 	// spacedMask matches an address and its network mask, such as "10.0.0.0 255.0.0.0".
 	spacedMask = lazyregexp.New(`(` + ipv4 + `) +(?:/ *)?(255\.\d{1,3}\.\d{1,3}\.\d{1,3})`)
 	// urlStart matches a scheme, or a host followed by a path. After an IP address the path must not begin with a
@@ -67,6 +69,8 @@ func normalizeWidth(text string) string {
 		}
 		return r
 	}, text))
+	text = spacedAddress.ReplaceAllString(restoreDots(text), "$1.$2.$3.$4")
+	text = separateEndpoints(text)
 	// Rewrite address ranges as from-to, and addresses with a network mask as address/mask.
 	text = spacedRange.ReplaceAllString(text, "$1-$2$3")
 	return spacedMask.ReplaceAllString(text, "$1/$2")
@@ -101,7 +105,7 @@ func tokens(text string) (all []token) {
 		// A colon yields no token, unless it begins an IPv6 address. Characters that match no case are skipped too.
 		case r == ':' && !strings.HasPrefix(text, "::"):
 		case unicode.Is(unicode.Han, r):
-			size = runLength(text, func(r rune) bool { return unicode.Is(unicode.Han, r) })
+			size = runLength(text, isHan)
 			// Chinese characters followed by a dot and an ASCII letter begin a domain name.
 			rest := text[size:]
 			if len(rest) > 1 && rest[0] == '.' && rest[1] < utf8.RuneSelf && unicode.IsLetter(rune(rest[1])) {

@@ -66,12 +66,18 @@ func parseValue(kind, word string) []threat.Observable {
 	if observable.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(observable.Value)) {
 		return nil
 	}
+	// Some file extensions are top-level domains too, but under those a Chinese name is a file's.
+	if observable.Kind == threat.Domain && strings.ContainsFunc(word, isHan) && fileName.MatchString(word) {
+		return nil
+	}
 	// Reject a non-ASCII name without a known top-level domain.
 	if !strutil.IsASCII(word) && observable.Kind != threat.URL && !hasKnownTLD(observable) {
 		return nil
 	}
 	return []threat.Observable{observable}
 }
+
+func isHan(r rune) bool { return unicode.Is(unicode.Han, r) }
 
 func lastLabel(name string) string { return name[strings.LastIndexByte(name, '.')+1:] }
 

@@ -11,7 +11,7 @@ const (
 	RoutineInPowerShell         // it stands in any block of PowerShell code, also a typed one
 	RoutineIfLoaded             // it stands in a function that is not called, or in a branch of the site's script
 	RoutineFromVendor           // all code is fetched from the sites of known vendors
-	RoutineSetting              // it is an ordinary setting, and any script file makes it
+	RoutineSetting              // it is an ordinary setting, in PowerShell code, one of the site's scripts or a signed program
 )
 
 var routinesByName = map[string]Routine{

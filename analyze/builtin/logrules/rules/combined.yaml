@@ -16,7 +16,7 @@ correlation:
     windows-script-host-drops-program, windows-bits-job, linux-script-from-web,
     windows-account-made-by-command, windows-admin-group, windows-hidden-account, windows-builtin-account-enabled,
     windows-privileged-domain-group, windows-ssh-key-added, linux-ssh-key-added, linux-sudo-rule-added, linux-sudoers-edited,
-    windows-run-key, windows-startup-folder, windows-logon-hook, windows-task-suspicious, windows-office-autostart,
+    windows-run-key, windows-autostart-added, windows-startup-folder, windows-logon-hook, windows-task-suspicious, windows-office-autostart,
     windows-firewall-disabled, windows-defender-weakened, windows-security-service-disabled, windows-audit-disabled,
     windows-logging-disabled, windows-log-cleared, linux-traces-removed, linux-traces-forged, linux-history-disabled,
     linux-defense-stopped, linux-security-agent-stopped, linux-timestamp-forged,

@@ -21,6 +21,9 @@ detection:
   - {Tool: find, Arguments: [/var/log, /var/log/], Tools: shred}
   - {Tool: [rm, shred, unlink], Arguments: [/var/log/syslog, /var/log/messages]}
   - {Tool: shred, Arguments|startswith: /var/log/}
+  - {Tool: [rm, shred], Arguments|re: '^/var/log/([wb]tmp|secure|auth\.log|audit/audit\.log)\*$'}
+  - {Tool: mv, Arguments: *logs, OutputFolder: shared}
+  - {Tool: find, Command|re: '^\S+ /\S* (-(type f|maxdepth \d) )*-i?name ([wb]tmp|lastlog|secure|auth\.log|audit\.log)\*? (-type f )?(-delete|-exec (\S*/)?(rm|shred|truncate) )'}
   overwritten: {Output: *logs}
   # The rule linux-traces-forged reports the last four programs.
   kept: [{Tool: [touch, sed, ln, dd, utmpdump]}, {OutputMode: append}]
@@ -81,8 +84,8 @@ detection:
 name: linux-defense-stopped
 title: Linux auditing or protection was turned off
 title_zh: Linux 审计或防护被关闭
-description: The command stopped auditing, logging, AppArmor or another protection of the system.
-description_zh: 命令停止了审计、日志、AppArmor 或系统的其他防护。
+description: The command stopped auditing, logging or another protection of the system.
+description_zh: 命令停止了审计、日志或系统的其他防护。
 advice: Ask the administrator for the approved change. If there is none, undo it, and find out from where the acting account logged in.
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
@@ -91,16 +94,18 @@ routine: setting
 tags: [attack.t1562.001]
 logsource: {product: linux, category: activity}
 detection:
-  service: {Arguments|contains: [auditd, rsyslog, syslog-ng, journald, apparmor, clamav]}
+  service: {Arguments|contains: [auditd, rsyslog, syslog-ng, journald, clamav]}
   stopped:
   - {Tool: [systemctl, service], Arguments: [stop, disable, mask, kill]}
   - Tool: [pkill, killall]
+  - {Tool: [chkconfig, update-rc.d], Arguments: ['off', disable, remove, --del]}
   reload: {Command|re: '^\S*(kill|killall|systemctl .*kill) (.* )?(-|-s |--signal[= ])(SIG)?(HUP|USR1)\b'}
+  # The updater must be stopped before signatures can be fetched by hand.
+  updater: {Command|re: '^\S+ (stop clamav-freshclam(\.service)?|clamav-freshclam stop)$'}
   setting:
   - {Tool: auditctl, Arguments|cased: [-e=0, -D, 'never,task', 'task,never']}
-  - Tool: aa-teardown
   - {Tool: auditctl, Arguments: [--signal=stop, --signal=TERM]}
-  - {Tool: [auditd, rsyslog, apparmor], Command|contains: /init.d/, Arguments: [stop, uninstall]}
+  - {Tool: [auditd, rsyslog], Command|contains: /init.d/, Arguments: [stop, uninstall]}
   - {Output|contains: /journald.conf, Command|contains: Storage=none}
   - {Tool: [rm, mv], Arguments: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/audit/rules.d, /etc/rsyslog.conf]}
   - {Output: [/etc/audit/audit.rules, /etc/audit/auditd.conf, /etc/rsyslog.conf], Tool: [':', echo, truncate], OutputMode: replace}
@@ -110,7 +115,7 @@ detection:
   - {Tool: sed, Output|startswith: /etc/audit/, Arguments: [/-w/d, /-a/d, d, '1,$d']}
   audited: ['op=set audit_enabled=0 old=1']
   package: [{Origin: installer}, {ParentProgram: [augenrules, logrotate], ParentFolder: protected}]
-  condition: ((service and stopped and not reload) or setting or audited) and not package
+  condition: ((service and stopped and not reload and not updater) or setting or audited) and not package
 ---
 name: linux-security-agent-stopped
 title: A security agent on a Linux machine was stopped or removed
@@ -138,10 +143,10 @@ detection:
   condition: ((agent and stopped) or removed) and not package
 ---
 name: linux-firewall-disabled
-title: The firewall or SELinux of a Linux machine was turned off
-title_zh: Linux 主机防火墙或 SELinux 被关闭
+title: The firewall, SELinux or AppArmor of a Linux machine was turned off
+title_zh: Linux 主机防火墙、SELinux 或 AppArmor 被关闭
 description: The services of the machine are now open to the network, or no longer confined. Many installers do this.
-description_zh: 该主机的服务已向网络开放，或不再受 SELinux 限制。许多安装脚本也会这样做。
+description_zh: 该主机的服务已向网络开放，或不再受强制访问控制的限制。许多安装脚本也会这样做。
 level: medium
 proves: none
 routine: always
@@ -151,6 +156,9 @@ detection:
   disabled:
   - {Tool: [systemctl, service], Arguments: [stop, disable, mask], Arguments|re: '^(firewalld|ufw|iptables|nftables)(\.service)?$'}
   - {Tool: ufw, Arguments: disable}
+  - {Tool: [systemctl, service, chkconfig, update-rc.d], Arguments: [stop, disable, mask, kill, 'off', remove, --del], Arguments|contains: apparmor}
+  - {Tool: apparmor, Command|contains: /init.d/, Arguments: [stop, teardown, uninstall]}
+  - Tool: aa-teardown
   - {Tool: iptables, Command|re: ' (-F|--flush)( INPUT)?$'}
   - {Tool: nft, Command|contains: flush ruleset}
   - {Tool: setenforce, Arguments: ['0', permissive]}

@@ -41,7 +41,11 @@ tags: [attack.t1105, attack.t1059.004]
 logsource: {product: linux, category: command}
 detection:
   fetch: {Tool: [curl, wget], Destination: address}
-  run: [{PipedTo: code}, {Tools: chmod}]
+  run:
+  - PipedTo: code
+  - Tools: chmod
+  # The check of a machine joins a script's download with the later call of that file.
+  - {fengsui.inventory.via|exists: true, process.command_line|re: '^(curl|wget) .* > /\S+; /'}
   unattended:
   - {Tool: [curl, wget], PipedTo: code, Origin: [scheduler, web_server, database, application]}
   - {Tool: [curl, wget], PipedTo: code, Origin: service, fengsui.session.kind: batch}
@@ -69,7 +73,9 @@ detection:
   # Without the shell's start, the log does not show whether a script has run an installer.
   rebuilt: {fengsui.process.pipeline|exists: true, Arguments|startswith: 'https://'}
   parent: {ParentKind: shell}
-  known: {Origin: [scheduler, web_server, database, application, installer, management]}
+  known:
+  - Origin: [scheduler, web_server, database, application, installer, management]
+  - {fengsui.inventory.kind: [service, task, autorun], Destination: outside}
   condition: run and not by_address and not known and (outside or not inside) and (parent or not rebuilt)
 ---
 name: linux-encoded-command
@@ -131,13 +137,16 @@ detection:
   - {ProgramFolder: writable, Program: ['kworker*', 'kswapd*', 'kthread*', sshd, crond, cron, 'systemd*', rsyslogd, dbus-daemon]}
   - {Tool: mount, Arguments: [--bind, -o=bind], Arguments|re: '^/proc/\d+'}
   - ProgramPath|re: '^(/usr)?/(s?bin|lib(64)?|etc)/\.[^/]+$'
-  - {Tool: [cp, ln], Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', OutputFolder: shared}
+  - {Tool: [cp, ln, install, cat], Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh( |$)', OutputFolder: shared}
   - {Tool: cp, Command|re: '^\S+ (-\w+ )?(/usr)?/bin/(ba|da)?sh ', Output|re: '/(\.[^/.]+|crond?|sshd|kworker[^/]*|systemd[^/]*)$'}
   - {ToolKind: [shell, interpreter], Command|re: '^\S+ (/var)?/tmp/\.(\w{1,2}|\.+|\w+-unix)/'}
+  # A program that still runs has removed its own file.
+  deleted: {fengsui.inventory.kind: process, process.executable|re: '^(/var)?/tmp/([^/]+/)?[^/]+ \(deleted\)$'}
+  installer: {process.executable|re|i: '/tmp/(_MEI|selfgz|onefile|tmp\.|\.mount_|[^/]*(install|setup|build|upgrade))[^/]*/'}
   hidden: {ProgramFolder: shared, ProgramPath|contains: /.}
   app_image: {ProgramPath|startswith: /tmp/.mount_}
   unattended: [{Origin: [web_server, database, application, service, scheduler]}, {fengsui.session.kind: ssh}, {Writer|exists: true}]
-  condition: disguised or (hidden and (unattended or not app_image))
+  condition: disguised or (deleted and not installer) or (hidden and (unattended or not app_image))
 ---
 name: linux-program-in-shared-folder
 title: A Linux machine ran a program from a temporary folder
@@ -296,7 +305,7 @@ detection:
   server: {Origin: [web_server, database]}
   asked:
   - Tool: whoami
-  - Command|re: '^(\S*/)?id$'
+  - Command|re: '^(\S*/)?id( -a)?$'
   - {Tool: [cat, head, tail, more, less, tac, nl, od, xxd, strings, base64], Arguments: [/etc/passwd, /etc/shadow]}
   # A server's own start script checks its account, and so does a script in a protected folder.
   script: {fengsui.process.run_by: site_script, ParentKind: shell}
@@ -326,9 +335,16 @@ detection:
   # Whatever it is called, this code was not installed with the application.
   foreign:
   - ProgramFolder: shared
-  - ProgramPath|re: '/(uploads?|uploadfiles?|attachments?|userfiles|images?|static)/|^/var/lib/(mysql|redis|php|nginx)/'
+  - ProgramPath|re: '/(uploads?|uploadfiles?|attachments?|userfiles|images?|static)/|^/var/(lib|cache|log)/(mysql|redis|php|nginx|apache2|httpd)/'
   - {Tool|exists: true, Command|re: '^/\S*/(uploads?|uploadfiles?|attachments?|userfiles)/'}
-  - {Writer: [curl, wget, base64], ProgramFolder: writable}
+  - {Writer: [curl, wget, base64, apache2, httpd, nginx, 'php-fpm*', 'php-cgi*'], ProgramFolder: writable}
+  - {Tool|startswith: [ld-linux, ld-musl, ld.so], ArgumentFolder: [shared, web_root], Command|re: '^\S+ [^-]'}
+  - ToolKind: [shell, interpreter]
+    Command|re: '^\S+ (\./)?\w[\w.-]*$'
+    process.working_directory|re: '/(uploads?|uploadfiles?|attachments?|userfiles)(/|$)|^/dev/shm'
+  # Programs in the folders of libraries count as bundled, so putting one there is reported.
+  - {Tool: [cp, mv, cat, install, ln, tee, dd, curl, wget], Output|re: &libraries '/cgi-bin/|/(vendor|node_modules|WEB-INF|\.?venv)/(.*/)?bin/'}
+  - {Tool: chmod, Arguments|re: *libraries, Command|re: '^\S+ 0?[57][0-7]{2} '}
   - {Tools: cd, Command|re: '\bcd (\S*/(uploads?|attachments?)|(/var)?/tmp|/dev/shm)(/\S*)? ?(&&|;) ?(nohup )?\./'}
   among_pages: {ProgramFolder: web_root}
   bundled: {ProgramPath|re: '^/(var|srv)/www/cgi-bin/|/(vendor|node_modules)/[^/]+/.*bin/|/WEB-INF/|/\.?venv/bin/python[\d.]*$'}
@@ -336,9 +352,10 @@ detection:
   given_code:
   - {Tool: [python, perl, ruby, lua, luajit], Arguments: [-c, -e]}
   - {Tool: php, Arguments: -r}
-  - {Tool: [node, nodejs], Arguments: [-e, --eval]}
+  - {Tool: [node, nodejs], Arguments: [-e, --eval, -p, --print]}
+  - {Tool: python, Command|re: ' -m ?(http\.server|SimpleHTTPServer|pty|code)( |$)'}
   - {Tool: awk, Command|re: 'BEGIN ?\{ ?system ?\('}
-  - {ToolKind: [shell, interpreter], Command|re: '^\S+( -[a-bd-uxE])*( -| -s| /dev/stdin| /dev/fd/\d+)?$'}
+  - {ToolKind: [shell, interpreter], Command|re: '^\S+( -[a-bd-uxBEIOS])*( (-|-s --|/dev/stdin|/dev/fd/\d+)( .*)?)?$'}
   - {ToolFolder: shared}
   - {Output|re: '\.(php\d?|phtml|jspx?)$', Tool: [echo, printf, tee, curl, wget]}
   explores:
@@ -346,11 +363,12 @@ detection:
   - {Tool: uname, Arguments: -a, Tools: [sh, bash, dash]}
   - {Tool: sudo, Arguments: -l}
   - {Tool: [find, ls], Arguments: [/, /home, /home/, /root, /root/]}
+  - {Tool: grep, Arguments: /etc/passwd, SearchPattern|re: '^(\.|root|/?home|nologin|(/bin/)?(ba)?sh\$?)$'}
   - {Tool: [gcc, cc], ArgumentFolder: shared}
   - Command|re: '^(\S*/)?(getent (passwd|shadow)|ip (a|n|neigh)|ssh (-\S+ )*\w+@\S+)$'
   - {Tool: [cat, head, tail, more, base64], Arguments|re: '(config\w*(\.inc)?\.php|(^|/)\.env|/proc/self/environ|_history|/\.ssh/\w+)$'}
   application: {Origin: application}
-  asks: [{Tool: whoami}, {Command|re: '^(\S*/)?id$'}, {Tool: cat, Arguments: [/etc/passwd, /etc/shadow]}]
+  asks: [{Tool: whoami}, {Command|re: '^(\S*/)?id( -a)?$'}, {Tool: cat, Arguments: [/etc/passwd, /etc/shadow]}]
   script: {fengsui.process.run_by: site_script}
   condition: >-
     (server and (tool or foreign or (among_pages and not bundled))) or (web_server and (given_code or explores)) or
@@ -364,7 +382,7 @@ detection:
   service: {Origin: service}
   asks:
   - Tool: whoami
-  - Command|re: '^(\S*/)?id$'
+  - Command|re: '^(\S*/)?id( -a)?$'
   - {Tool: [cat, head, tail, more], Arguments: [/etc/passwd, /etc/shadow]}
   - {Tool: sudo, Arguments: -l}
   - {Tool: uname, Arguments: -a}

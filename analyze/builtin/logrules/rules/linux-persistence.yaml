@@ -32,10 +32,11 @@ detection:
   audited: ['op=add-user-to-group grp="wheel"', 'op=add-user-to-group grp="sudo"', 'op=add-user-to-group grp="root"']
   command:
   - {Tool: [usermod, useradd], Command|re: ' (-\w*[gG]|--groups|--gid)[ =](\S+,)?(sudo|wheel|root|0)(,| |$)'}
-  - {Tool: gpasswd, Arguments|all: [-a], Arguments: [sudo, wheel, root]}
-  # Provisioning scripts, in shell or in Python, run the same commands. The records above report the change whoever makes it.
+  - {Tool: gpasswd, Arguments|re: '^(-a|--add|-M|--members)$', Arguments: [sudo, wheel, root]}
+  - {Tool: adduser, Command|re: '^\S+ (-q |--quiet |--debug )*\w\S* (sudo|wheel|root)$|--ingroup[ =](sudo|wheel|root)( |$)'}
+  # The site's scripts and provisioning tools in Python run the same commands. The records above report the change whoever makes it.
   untrusted: [{Origin: [web_server, database, application]}, {Origin: person, fengsui.process.run_by: stray_code}]
-  typed: {Origin: person, fengsui.process.run_by: null}
+  typed: {Origin: person, fengsui.process.run_by: [null, script]}
   interpreted: {ParentKind: interpreter}
   condition: (joined and added) or audited or (command and (untrusted or (typed and not interpreted)))
 ---
@@ -51,9 +52,11 @@ logsource: {product: linux, category: activity}
 detection:
   shell:
     Tool: [usermod, chsh]
-    Arguments: [bin, daemon, adm, lp, sync, games, mail, news, nobody, www-data, apache, nginx, redis]
+    Arguments: [bin, daemon, adm, lp, sync, games, mail, news, nobody, www-data, apache, nginx, redis, sys, man, uucp, irc, gnats,
+      sshd, dbus, messagebus, polkitd, chrony, ntp, _apt, 'systemd-*']
     Arguments|re: '^-s=\S*/(ba|da|z)?sh$'
-  login: {user.name: [bin, daemon, adm, lp, sync, games, news, nobody, www-data, apache, nginx, redis]}
+  login: {user.name: [bin, daemon, adm, lp, sync, games, news, nobody, www-data, apache, nginx, redis, sys, gnats, sshd, dbus,
+    messagebus, polkitd, chrony, ntp, _apt, 'systemd-*']}
   accepted: ['Accepted password for', 'Accepted publickey for']
   key: {fengsui.inventory.kind: ssh_key}
   condition: shell or (login and (accepted or key))
@@ -70,7 +73,9 @@ logsource: {product: linux, category: activity}
 detection:
   file: {Path: &files [/etc/passwd, /etc/shadow, /etc/sudoers]}
   command: {Activity: command}
-  routine: [{Tool: touch}, {Tool: [cp, mv, install], ArgumentFolder: protected, Command|re: '^\S+ (-\S+ )*/(etc|var/backups)/(passwd|shadow|sudoers)[^/ ]* '}]
+  routine: [{Tool: touch}, {Tool: [cp, mv, install, rsync], ArgumentFolder: protected, Command|re: '^\S+ (-\S+ )*/(etc|var/backups)/(passwd|shadow|sudoers)[^/ ]* '},
+    {Tool: [cp, mv], Arguments|re: '^/etc/(passwd|shadow|sudoers)[^/]+$', Command|re: '^\S+ (-\S+ )*(passwd|shadow|sudoers)[^/ ]+ \w+$'},
+    {Tool: cat, OutputMode: replace, Command|re: '^\S+ /(etc|var/backups)/(passwd|shadow)[^/ ]+$'}]
   edited: {Tool: sed}
   privileged: {Arguments|contains: [':0:0:', NOPASSWD, 'root::']}
   by_script: [{ProgramKind: [shell, interpreter]}, {ProgramFolder: writable}]
@@ -93,9 +98,14 @@ logsource: {product: linux, category: command}
 detection:
   added: {Output: /etc/sudoers, Tool: [echo, printf, tee, cat]}
   edited: {Output: /etc/sudoers, Tool: sed, Arguments|contains: NOPASSWD}
+  deleted: {Arguments|re: '^/[^/;]+/ ?d$', Command|re: '^\S+ -i\S* +(\S+ )?/etc/sudoers$'}
   option: {Tool: echo, Command|re: '^\S+ (#|Defaults )'}
   grants: {Command|contains: [ALL, authenticate, timestamp_timeout=-, env_keep, '!tty_tickets', '!env_reset', include]}
-  condition: edited or (added and (grants or not option))
+  # Hardening deletes such lines, comments them out, or takes the word away.
+  revoked: {Tool: sed, Command|re: '^\S+ (-\S+ )+(/[^/;]+/ ?(d|s/\^/# ?/g?|s/\^?\.\*/# ?&/g?)|s/NOPASSWD:? ?/(PASSWD:? ?)?/g?)( /etc/sudoers\S*)+$'}
+  hardened:
+    process.command_line|re: '^\S+ -c \W?echo \W?Defaults\s+(use_pty|requiretty|noexec|log_(in|out)put|logfile=\W?/var/log/[\w./]+)\W{0,2} ?\| ?(sudo )?tee -a /etc/sudoers\W?$'
+  condition: (edited and not revoked and not deleted) or (added and not hardened and (grants or not option))
 ---
 name: linux-sudo-rule-added
 title: A command let an account use sudo without a password
@@ -112,8 +122,11 @@ detection:
   unrestricted: {Command|contains: [NOPASSWD, '!authenticate', timestamp_timeout=-1]}
   piped: {Command|re: '(NOPASSWD|!authenticate|timestamp_timeout=-1).*tee .{0,20}/etc/sudoers\.d/'}
   doas: {Output: /etc/doas.conf, Command|contains: nopass}
-  planted: [{Activity: file_write, ProgramFolder: shared}, {Origin: [web_server, database]}]
-  condition: (added and (unrestricted or planted)) or piped or doas
+  planted: [{Activity: file_write, ProgramFolder: shared}, {Origin: [web_server, database]},
+    {Tool: [cp, mv, install, ln, cat], Arguments|re: '^(/var)?/tmp/(.*/)?\.[^/]*$|^/dev/shm/'}]
+  # Hardening deletes such lines, comments them out, or takes the word away.
+  revoked: {Tool: sed, Command|re: '^\S+ (-\S+ )+(/[^/;]+/ ?(d|s/\^/# ?/g?|s/\^?\.\*/# ?&/g?)|s/NOPASSWD:? ?/(PASSWD:? ?)?/g?)( /etc/sudoers\S*)+$'}
+  condition: (added and ((unrestricted and not revoked) or planted)) or piped or doas
 ---
 name: linux-ssh-key-added
 title: A command added an SSH key
@@ -130,7 +143,9 @@ detection:
   source:
   - Tool: [echo, printf, curl, wget]
   - {Tool: tee, Tools: [echo, printf, curl, wget]}
-  - {Tool: [cp, mv, cat], ArgumentFolder: shared}
+  - {Tool: [cp, mv, cat, install, ln, rsync], ArgumentFolder: shared}
+  - {Tool: dd, Arguments|re: '^if=((/var)?/tmp|/dev/shm)/'}
+  - {Tool: sed, Arguments|re: '^(-e=)?[$\d]* ?[aic]\W*(ssh|ecdsa)-'}
   - Origin: [web_server, database, application]
   - {Activity: file_write, ProgramFolder: writable}
   - {Activity: file_write, fengsui.process.run_by: stray_code}
@@ -172,7 +187,173 @@ detection:
   - {ToolKind: [shell, interpreter], Command|re: '^\S+ (-\w+ )*((/var)?/tmp|/dev/shm)/'}
   - {Tool|exists: true, Command|re: '^(/usr(/local)?)?/(s?bin|lib(64)?|etc)/\.[^/. ]'}
   - {Tools: cd, Command|re: '\bcd ((/var)?/tmp|/dev/shm)\S* ?(&&|;) ?(nohup |sh |bash )?\./'}
+  - {fengsui.inventory.folder: shared}
   condition: stray
+---
+name: linux-autostart-disguised
+title: An autostart entry leads to a hidden or disguised program
+title_zh: 自启动项最终运行隐藏或伪装的程序
+description: The file that finally runs is hidden, lies among data, or poses as a part of the system. No package vouches for it.
+description_zh: 最终运行的文件被隐藏、混在数据目录中或冒充系统组件，且没有软件包可以证明其来源。
+advice: >-
+  Check the file or command that the entry starts, and the program that made the entry. If nobody knows them, isolate the machine, keep a copy of the
+  file, remove the entry, and look for the same entry on other machines.
+advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
+level: high
+proves: intrusion victim:suspicious
+tags: [attack.t1036.004, attack.t1564.001]
+logsource: {product: linux, service: inventory}
+detection:
+  entry: {fengsui.inventory.kind: [service, task, autorun]}
+  hidden:
+  - fengsui.inventory.program|re:
+    - '^/(etc|boot|s?bin|lib\w*|usr/(local/)?(s?bin|lib\w*|share|include|games)|var/(log|cache|spool|mail)|(var/)?run)/(.*/)?\.'
+    - '^(/usr|/usr/local|/var|/var/lib|/var/opt|/opt|/srv|/mnt|/media|/home)?/\.'
+    - '/(\.\w?|\.\.+|[. ]* |\.configrc\d*)(/|$)'
+    - '/\.(cache|config|local(/share|/bin)?|ssh)/\.'
+  - {fengsui.inventory.binary: true, fengsui.inventory.program|re: '/\.[^/]+$|/\.(ssh|cache|config)/[^/]+$'}
+  # These names hide a file no better than a visible folder does.
+  customary:
+    fengsui.inventory.program|re: '^(/\w[^/]*|/\.local)*/\.(acme\.sh|v?env|virtualenvs|pyenv|nvm|n|g|rbenv|rvm|cargo|sdkman|pm2|pnpm|output|next|bin|local|(bash_)?profile|bashrc)(/\w[^/]*)*$'
+  misplaced:
+  - fengsui.inventory.program|re: '^/dev/(\.|[^/]+/\.)'
+  - fengsui.inventory.binary: true
+    fengsui.inventory.program|re: '^/(dev|boot|var/(log|spool|mail)|usr/include|usr/share/(man|doc|fonts|locale|icons))/|^/etc/(cron\.\w+/)?[^/]+$|/uploads?/'
+  posing:
+  - fengsui.inventory.program|re: '/\[?(kworker|kthread|kswapd|ksoftirqd|kdevtmpfs|khugepaged|kauditd|kblockd|kintegrityd|rcu_)[^/]*$'
+  - {fengsui.inventory.folder: [home, web_root], fengsui.inventory.program|re: '/\.(.*/)?(sshd|crond?|systemd(-\w+)?|r?syslogd|dbus-\w+|udevd|gvfsd[\w-]*)$'}
+  - {fengsui.inventory.binary: true, fengsui.inventory.provenance: unverified, fengsui.inventory.program|re: '/(systemd(-[\w-]+)?|udevd|crond?|a?getty)$'}
+  false_library: {fengsui.inventory.binary: true, fengsui.inventory.program|re: '^(/usr)?/lib(64)?/lib[^/]+\.so[.\d]*$'}
+  loaded: [{process.command_line|startswith: LD_PRELOAD=}, {fengsui.inventory.place|contains: /pam.d/}]
+  exporter: {fengsui.inventory.program|endswith: -exporter}
+  packaged: {fengsui.inventory.provenance: verified}
+  # The rule linux-autostart-stray reports these.
+  temporary: {fengsui.inventory.folder: shared}
+  condition: >-
+    entry and not packaged and not temporary and
+    ((hidden and not customary) or misplaced or (posing and not exporter) or (false_library and not loaded))
+---
+name: linux-autostart-download
+title: An autostart entry runs a script from the internet
+title_zh: 自启动项从互联网下载并执行脚本
+description: Whoever controls that website decides what the machine runs. Miners come back this way after they are removed.
+description_zh: 控制该网站的人可以决定主机执行什么。挖矿程序被清除后常借此重新安装。
+advice: >-
+  Check the file or command that the entry starts, and the program that made the entry. If nobody knows them, isolate the machine, keep a copy of the
+  file, remove the entry, and look for the same entry on other machines.
+advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
+level: high
+proves: intrusion victim:suspicious
+routine: vendor
+tags: [attack.t1105, attack.t1053.003]
+logsource: {product: linux, category: command, service: inventory}
+detection:
+  entry: {fengsui.inventory.kind: [service, task, autorun]}
+  run: {Tool: [curl, wget], PipedTo: code, Destination: outside}
+  # The rule linux-download-and-run reports these.
+  by_address: {Destination: address}
+  panel: {Command|re: '^\S+ (-\S* )*https?://(download|www)\.bt\.cn/\S+$'}
+  condition: entry and run and not by_address and not panel
+---
+name: linux-autostart-unpackaged
+title: A program in a folder of the system starts by itself, but belongs to no package
+title_zh: 系统目录中不属于任何软件包的程序被设为自启动
+description: Administrators copy programs there too. Find out who installed it.
+description_zh: 管理员也会把程序复制到这些目录，请核实其来源。
+level: low
+proves: none
+tags: [attack.t1543.002, attack.t1036]
+logsource: {product: linux, service: inventory}
+detection:
+  entry: {fengsui.inventory.kind: [service, task, autorun], fengsui.inventory.binary: true, fengsui.inventory.provenance: unverified,
+    fengsui.inventory.folder: system}
+  library: {fengsui.inventory.program|contains: .so}
+  condition: entry and not library
+---
+name: linux-library-unpackaged
+title: Logins load a library that belongs to no package
+title_zh: 登录时会加载不属于任何软件包的库
+description: A module of PAM or a preloaded library can read passwords. Products for two-factor login install such modules too.
+description_zh: PAM 模块和预加载库可以读取口令。双因素认证产品也会安装这类模块。
+advice: >-
+  Check the file or command that the entry starts, and the program that made the entry. If nobody knows them, isolate the machine, keep a copy of the
+  file, remove the entry, and look for the same entry on other machines.
+advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
+level: medium
+proves: none
+tags: [attack.t1556.003, attack.t1574.006]
+logsource: {product: linux, service: inventory}
+detection:
+  module: {fengsui.inventory.place|contains: /pam.d/, fengsui.inventory.program|endswith: .so, fengsui.inventory.provenance: unverified}
+  preloaded: {process.command_line|startswith: LD_PRELOAD=, fengsui.inventory.place|re: 'profile|shrc$|environment|/sshd?\.service'}
+  usual: [{fengsui.inventory.provenance: verified}, {fengsui.inventory.program|re: '/(lib(je|tc|mi)malloc|preloadable_libiconv|libstdc\+\+|libgomp)[^/]*$'}]
+  condition: module or (preloaded and not usual)
+---
+name: linux-pam-backdoor
+title: The login settings accept any password, or hand passwords to a program
+title_zh: 登录认证配置接受任意口令，或把口令交给外部程序
+description: A rule of PAM lets everybody in, or passes each typed password to a program that no package vouches for.
+description_zh: PAM 规则允许任何人登录，或把输入的口令传给来源不明的程序。
+advice: >-
+  Check the file or command that the entry starts, and the program that made the entry. If nobody knows them, isolate the machine, keep a copy of the
+  file, remove the entry, and look for the same entry on other machines.
+advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如来源不明，隔离主机，留存样本后删除该项，并排查其他主机上是否有相同的项。
+level: high
+proves: backdoor victim:suspicious
+tags: [attack.t1556.003]
+logsource: {product: linux, service: inventory}
+detection:
+  open:
+    fengsui.inventory.text|re:
+    - '^/etc/pam\.d/(sshd|login|su|su-l|sudo|(common|system|password)-auth(-ac)?) · auth (sufficient|\[[^\]]*success=done[^\]]*\]) \S*pam_permit\.so'
+    - '^/etc/pam\.d/(sshd|login) · auth sufficient \S*pam_rootok\.so'
+  exposed: {fengsui.inventory.text|re: '^/etc/pam\.d/\S+ · auth [^·]*pam_exec\.so[^·]* expose_authtok'}
+  # A program that checks the password of another service needs it.
+  checked: {fengsui.inventory.text|re: '^/etc/pam\.d/(openvpn|vsftpd|radiusd|nginx)\S* · auth (required|requisite|sufficient) '}
+  packaged: {fengsui.inventory.provenance: verified, fengsui.inventory.program|contains: /lib}
+  condition: open or (exposed and not checked and not packaged)
+---
+name: linux-package-program-changed
+title: A program or library of the system differs from its package
+title_zh: 系统程序或库与其软件包不一致
+description: Intruders replace programs such as sshd and ps, and the modules of PAM, to get in and to stay unseen.
+description_zh: 入侵者会替换 sshd、ps 等程序和 PAM 模块，用来登录主机并隐藏自己。
+advice: >-
+  Ask whether an administrator has built or patched it, as is often done for OpenSSH. If not, isolate the machine, keep a copy of the file, reinstall
+  the system, and reset the passwords that were used on it.
+advice_zh: 核实是否为管理员自行编译或修补（升级 OpenSSH 时较常见）。如不是，隔离主机，留存样本，重装系统，并重置该主机上用过的口令。
+level: high
+proves: backdoor victim:suspicious
+tags: [attack.t1554]
+logsource: {product: linux, service: inventory}
+detection:
+  changed: {fengsui.inventory.kind: package_file}
+  core: {fengsui.inventory.place|re: '/(sshd?|sshd-\w+|scp|login|su|sudo|passwd|ps|pstree|top|ls|ss|netstat|lsof|find|w|who|last|crond?|crontab|bash|pam_\w+\.so)$'}
+  code: [{fengsui.inventory.binary: true}, {fengsui.inventory.place|re: '\.so[.\d]*$|/sbin/'}]
+  # Administrators link to a newer version that they have built, and agents update themselves.
+  own_version: {fengsui.inventory.program|re: '^/(usr/local|opt)(/\w[\w.+-]*)+$|^/usr/bin/python[\d.]*$'}
+  condition: changed and (core or code) and not own_version
+---
+name: linux-package-file-changed
+title: A script or an application differs from its package
+title_zh: 脚本或应用程序与其软件包不一致
+description: The file was edited, or replaced with another version. Administrators do this too, as with the first line of yum.
+description_zh: 该文件被编辑过，或被换成了其他版本。管理员也会这样做，例如修改 yum 的首行。
+advice: >-
+  Ask whether an administrator has built or patched it, as is often done for OpenSSH. If not, isolate the machine, keep a copy of the file, reinstall
+  the system, and reset the passwords that were used on it.
+advice_zh: 核实是否为管理员自行编译或修补（升级 OpenSSH 时较常见）。如不是，隔离主机，留存样本，重装系统，并重置该主机上用过的口令。
+level: medium
+proves: none
+tags: [attack.t1554]
+logsource: {product: linux, service: inventory}
+detection:
+  changed: {fengsui.inventory.kind: package_file}
+  core: {fengsui.inventory.place|re: '/(sshd?|sshd-\w+|scp|login|su|sudo|passwd|ps|pstree|top|ls|ss|netstat|lsof|find|w|who|last|crond?|crontab|bash|pam_\w+\.so)$'}
+  code: [{fengsui.inventory.binary: true}, {fengsui.inventory.place|re: '\.so[.\d]*$|/sbin/'}]
+  # Administrators link to a newer version that they have built, and agents update themselves.
+  own_version: {fengsui.inventory.program|re: '^/(usr/local|opt)(/\w[\w.+-]*)+$|^/usr/bin/python[\d.]*$'}
+  condition: changed and (own_version or not (core or code))
 ---
 name: linux-login-backdoor
 title: The login system of a Linux machine was tampered with
@@ -193,7 +374,7 @@ detection:
   - {Tool: [su, chsh, chfn], Arguments|contains: Port=}
   - Command|re: '(pam_exec\.so.*expose_authtok|sufficient pam_permit\.so).*/etc/pam\.d/'
   - {Tool: [cp, mv, install, curl, wget, dd, cat], Output|endswith: /security/pam_unix.so}
-  - {Tool: [cp, mv], ArgumentFolder: shared, Output|re: '^(/usr)?/s?bin/(sshd?|login|su|sudo|ps|ls|ss|netstat|top)$'}
+  - {Tool: [cp, mv, install, ln, cat], ArgumentFolder: shared, Output|re: '^(/usr)?/s?bin/(sshd?|login|su|sudo|ps|ls|ss|netstat|top)$'}
   - {Output|startswith: /etc/pam.d/, Command|re: 'log_passwd|expose_authtok|auth\s+sufficient\s+pam_(permit|succeed_if)\.so'}
   - {Tool: mv, Command|re: '^\S+ (-\w+ )?(/usr)?/s?bin/(ps|ss|netstat|top|lsof|pstree) '}
   - {Output|startswith: /etc/pam.d/, Command|re: '(required|optional|sufficient|pam_exec\.so( \w+)*) ((/var)?/tmp|/dev/shm|/home)/'}
@@ -219,8 +400,17 @@ detection:
   # An export may hold only the PATH records.
   - {event.code: PATH, auditd.data.nametype: CREATE, file.path: /etc/ld.so.preload}
   # Monitoring agents stay there for as long as they are installed.
-  agent: {fengsui.inventory.text|re: '^[^/]*/etc/ld\.so\.preload · /(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so$'}
-  condition: written and not agent
+  agent: {fengsui.inventory.text|re: '^[^/]*/etc/ld\.so\.preload · /(usr|opt|lib|lib64|\$LIB)(/[\w$][\w.-]*)*/lib(onion|oneagentproc|snoopy)\.so( · |$)'}
+  panel: {fengsui.inventory.text|re: '^/etc/ld\.so\.preload · /usr/local/usranalyse/lib/libusranalyse\.so( · |$)'}
+  packaged: {fengsui.inventory.provenance: verified}
+  # An intruder can choose any name, so the content and the real place of the file overrule it.
+  hostile:
+  - fengsui.inventory.trait|exists: true
+  - fengsui.inventory.provenance: changed
+  - fengsui.inventory.folder: [shared, home, web_root]
+  - fengsui.inventory.program|contains: /.
+  concealing: {fengsui.inventory.trait: conceals}
+  condition: concealing or (written and (hostile or not (agent or panel or packaged)))
 ---
 name: linux-kernel-module
 title: A kernel module was loaded from a temporary or personal folder, or is a known rootkit
@@ -308,7 +498,7 @@ detection:
   - {Activity: file_write, Path|startswith: *tables, Program: [redis-server, mysqld, postgres, httpd, apache2, nginx, 'php-fpm*']}
   - Command|contains: config set dir /var/spool/cron
   - {Tool: crontab, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
-  - {Tool: [cp, mv, install], Path|startswith: *tables, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
+  - {Tool: [cp, mv, install, ln, cat], Path|startswith: *tables, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
   condition: payload or job or copied
 ---
 name: linux-startup-planted
@@ -337,7 +527,8 @@ detection:
   - {Path|re: &personal '/\.(bashrc|bash_profile|profile|zshrc|ssh/rc)$|/\.config/(autostart|systemd)/', Origin: [web_server, database]}
   - {Activity: file_write, Path|re: *personal, ProgramPath|re: '^/dev/shm/|^(/var)?/tmp/(.*/)?\.'}
   - {Tool: at, ArgumentFolder: shared}
-  - {Tool: [cp, mv, install], Path|startswith: *places, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
+  - {Tool: [cp, mv, install, ln, cat], Path|startswith: *places, Arguments|re: '^(/var)?/tmp/(.*/)?\.|^/dev/shm/'}
+  - {Tool: [cp, mv, install, ln, cat], Path|re: *personal, Arguments|re: '^(/var)?/tmp/(.*/)?\.\w{1,2}$|^/dev/shm/'}
   condition: (written and payload) or unit
 ---
 name: linux-startup-changed

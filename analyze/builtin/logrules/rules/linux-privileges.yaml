@@ -234,6 +234,7 @@ detection:
   inline:
   - {ToolKind: interpreter, Command|re: '\b(open|read\w*|file_get_contents)\(/etc/shadow\b'}
   - {Tool: debugfs, Command|contains: /etc/shadow}
+  - {Tool: [awk, sed], Arguments: /etc/shadow, SearchPattern|re: '^(1|p|\{ ?print( \$0)? ?\})$'}
   condition: (file and reader and not counted) or inline
 ---
 name: linux-secrets-searched

@@ -22,6 +22,7 @@ detection:
   - {Tool: net, Arguments|all: [localgroup, '-ad*'], Arguments: [administrators, administratoren, administrateurs, administradores]}
   - {Tool: add-localgroupmember, Arguments: [administrators, s-1-5-32-544]}
   - Command|re: 'winnt://.{0,60}/administrators,group.{0,80}\.(add\(|invoke\(add)'
+  - {Tool: get-localgroup, Arguments: [administrators, s-1-5-32-544], PipedTo: add-localgroupmember}
   repeated_by_net1: {ParentImage|endswith: ':\Windows\System32\net.exe'}
   # Until setup names the machine, it has the name that Microsoft's image was built with.
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
@@ -71,10 +72,15 @@ detection:
   - {Tool: net, Arguments|all: [user, '-ad*'], Command|re: ' user (/\S+ )*\S+\$( |$)'}
   - {Tool: new-localuser, Command|re: '(new-localuser|-name) \S+\$( |$)'}
   - {EventID: 4720, TargetUserName: ['anonymous*logon', 'system ', 'administrator ']}
+  - {Tool: rename-localuser, Command|re: ' \w+\$$| -new\w* \S+\$ '}
+  - {Tool: wmic, Arguments|all: [useraccount, rename], Command|re: ' rename \S+\$( |$)'}
+  - {EventID: 4624, LogonType: 10, TargetUserName|endswith: $, TargetUserSid|startswith: S-1-5-21-}
+  - {EventID: 4720, TargetUserName|re|i: '^(adm[1l]n[i1l]strat[o0]r|admin[1l]strat[o0]r|administrat0r)$'}
   renamed: {EventID: 4781, NewTargetUserName|endswith: $}
   computer: {OldTargetUserName|endswith: $}
   unlisted: {Key|contains: \winlogon\specialaccounts\userlist\, Value: '0'}
-  system: [{SubjectUserSid: S-1-5-18, TargetUserName: HomeGroupUser$}, {Key|contains: \homegroupuser$}, {Program: msiexec, ProgramFolder: protected},
+  system: [{SubjectUserSid: S-1-5-18, TargetUserName: HomeGroupUser$, TargetSid|endswith: ['-1000', '-1001', '-1002']},
+      {Key|contains: \homegroupuser$, Program: lsass, ProgramFolder: system}, {Program: msiexec, ProgramFolder: protected},
     {fengsui.inventory.kind: account, TargetUserName: HomeGroupUser$}]
   condition: (made or (renamed and not computer) or unlisted) and not system
 ---
@@ -94,7 +100,9 @@ logsource: {product: windows, category: activity}
 detection:
   record: {Key|contains: \sam\domains\account\users\, Key|endswith: [\f, \v]}
   windows: [{Program: lsass, ProgramFolder: system}, {ProgramPath: system}]
-  exported: {Command|contains: \sam\domains\account\users, Command|re: '\b(reg export|regedit [/-]e|regini) '}
+  exported:
+  - {Command|contains: \sam\domains\account\users, Command|re: '\b(reg export|regedit [/-]e|regini) '}
+  - {Tool: reg, Arguments: restore, Arguments|re: '^(hklm|hkey_local_machine)\\(sam|security)\b'}
   condition: (record and not windows) or exported
 ---
 name: windows-builtin-account-enabled
@@ -113,6 +121,8 @@ detection:
   guest:
   - {EventID: 4722, TargetSid|endswith: ['-501', '-503']}
   - {EventID: [4728, 4732, 4756], MemberSid|endswith: '-501'}
+  - {EventID: 4724, TargetSid|endswith: '-501', SubjectUserSid|startswith: S-1-5-21-}
+  - {EventID: 4624, LogonType: 10, TargetUserSid|endswith: ['-501', '-503']}
   own_group: {TargetSid: [S-1-5-32-546, 'S-1-5-21-*-513', 'S-1-5-21-*-514']}
   administrator:
   - {EventID: 4722, TargetSid|endswith: '-500'}
@@ -122,6 +132,8 @@ detection:
   - {Tool: net, Arguments|all: [user, -active], Arguments: &accounts [guest, administrator, defaultaccount]}
   - {Tool: enable-localuser, Arguments: *accounts}
   - {Tool: wmic, Arguments: useraccount, Command|re: '\b(guest|administrator)\b.*( rename |disabled=false)'}
+  - {Tool: get-localuser, Arguments: *accounts, PipedTo: enable-localuser}
+  - {Tool: net, Arguments|all: [localgroup, '-ad*', guest], Arguments: [remote desktop users, remote management users]}
   disabled: {Arguments|startswith: -active=n}
   condition: (guest and not own_group) or (administrator and not policy) or (command and not disabled)
 ---
@@ -154,13 +166,13 @@ proves: none
 tags: [attack.t1136.001]
 logsource: {product: windows, service: security}
 detection:
-  made: {EventID: 4720, SubjectUserSid: [S-1-5-7, S-1-5-18, S-1-5-19, S-1-5-20, S-1-5-80-*, S-1-5-82-*]}
+  made:
+  - {EventID: 4720, SubjectUserSid: [S-1-5-7, S-1-5-18, S-1-5-19, S-1-5-20, S-1-5-80-*, S-1-5-82-*]}
   setup: {SubjectUserName: [WIN-*$, DESKTOP-*$, MINWINPC$], SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001']}
   shipped:
-  - TargetSid|endswith: ['-500', '-501', '-502', '-503', '-504']
-  - SubjectUserSid: S-1-5-18
-    TargetUserName: [defaultuser*, HomeGroupUser$, WsiAccount, WLapsAdmin*, sshd, ASPNET, CLIUSR, HealthMailbox*, SM_*,
-      'MSSQLSERVER??', __vmware_user__]
+  - {TargetSid|endswith: ['-500', '-501', '-502', '-503', '-504']}
+  - {SubjectUserSid: S-1-5-18, TargetUserName: [defaultuser0, HomeGroupUser$],
+      TargetSid|endswith: ['-1000', '-1001', '-1002']}
   image: {SubjectUserSid: S-1-5-18, SubjectUserName: [MINWINPC$, '37L4247???-??$', '26L2233??-??$']}
   new_machine: {SubjectUserSid: S-1-5-18, SubjectDomainName: [WORKGROUP, null], TargetSid|endswith: ['-1000', '-1001', '-1002'],
       EventRecordID|re: '^([1-9]\d\d?|[12]\d{3})$'}
@@ -172,7 +184,7 @@ level: informational
 logsource: {product: windows, service: security}
 detection:
   made: {EventID: 4720}
-  setup: {TargetUserName|startswith: defaultuser}
+  setup: {TargetUserName|startswith: defaultuser, SubjectUserSid: S-1-5-18}
   condition: made and not setup
 ---
 name: windows-step-account-deleted

@@ -110,15 +110,16 @@ advice_zh: 确认该程序的来源，以及目标地址是否为域控制器。
 level: medium
 proves: none
 tags: [attack.t1558]
-logsource: {product: windows, category: network_connection}
+logsource: {product: windows, category: activity}
 detection:
-  connected: {DestinationPort: 88, Initiated: 'true', DestinationIp|cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]}
+  connected: {EventID: 3, DestinationPort: 88, Initiated: 'true', DestinationIp|cidr: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16]}
   # Port 88 is also a common port of internal websites.
   expected:
   - Image|contains: [\System32\lsass.exe, \System32\svchost.exe, ':\Program Files', \Application\, \java.exe, \javaw.exe, \w3wp.exe, \Kingsoft\, \Tencent\]
   - Image: [System, <unknown process>]
   dropped: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
-  condition: connected and (dropped or not expected)
+  filtered: {EventID: 5156, DestPort: 88, Application|contains: [\users\public\, \temp\, \downloads\, \desktop\, \perflogs\, \windows\tasks\]}
+  condition: (connected and (dropped or not expected)) or filtered
 ---
 name: windows-kerberos-relay
 title: The built-in administrator logged in by Kerberos from the machine itself
@@ -204,7 +205,9 @@ logsource: {product: windows, category: activity}
 detection:
   renamed: {EventID: 4781, OldTargetUserName|endswith: $}
   new_name: {NewTargetUserName|endswith: $}
-  changed: {EventID: [4741, 4742], SamAccountName|re: '[^$-]$'}
+  changed:
+  - {EventID: [4741, 4742], SamAccountName|re: '[^$-]$'}
+  - {EventID: 5136, ObjectClass: computer, AttributeLDAPDisplayName: sAMAccountName, OperationType: '%%14674', AttributeValue|re: '[^$]$'}
   blocked: {EventID: [16990, 16991], Provider_Name|endswith: Directory-Services-SAM}
   condition: (renamed and not new_name) or changed or blocked
 ---
@@ -273,7 +276,10 @@ detection:
   unnamed:
   - {TargetUserSid|endswith: '-500', WorkstationName: [null, '-'], KeyLength: 0, IpAddress|contains: .}
   - {WorkstationName: [kali, parrot, nmap]}
-  condition: network and ((random and mixed_case) or unnamed)
+  validated: {EventID: 4776, Workstation|re: '^(\\\\)?[A-Za-z0-9]{16}$'}
+  validated_mixed_case: {Workstation|re: '[a-z][A-Z].*[a-z][A-Z]'}
+  refused: {EventID: 4625, LogonType: 3}
+  condition: (network and ((random and mixed_case) or unnamed)) or (refused and random and mixed_case) or (validated and validated_mixed_case)
 ---
 name: windows-base-explicit-credentials
 title: A user offers the password of another account
@@ -371,7 +377,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1556.002, attack.t1547.002, attack.t1556]
 logsource: {product: windows, category: activity}
 detection:

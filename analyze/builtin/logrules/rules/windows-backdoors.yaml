@@ -35,8 +35,11 @@ detection:
   - Program: [cmd, powershell, xcopy, pwsh, certutil, curl, bitsadmin, wscript, cscript]
     Path|contains: [\wwwroot\, \webapps\, \htdocs\, \www\, \httpproxy\, \clientaccess\, \template\layouts\]
   - {Path|contains: \aspnet_client\}
+  - {ProgramFolder: [shared, received], Path|contains: [\wwwroot\, \webapps\, \htdocs\, \httpproxy\]}
   java_upload: {Program: [java, javaw, 'tomcat*'], Path|contains: [\upload, \attach, \images\, \static\, \css\, \js\]}
-  echoed: {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[ %?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}
+  echoed:
+  - {CommandSource: [process, sql], Command|contains: 'echo ', Command|re: 'echo .*<[ %?].*> ?\S+\.(as[ph]x?|php|jspx?)\b'}
+  - {Tool: [new-mailboxexportrequest, new-exchangecertificate], Arguments|endswith: [.aspx, .ashx]}
   condition: (page and (command_in_site or java_upload)) or echoed
 ---
 name: windows-iis-module
@@ -48,7 +51,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并排查操作者账号的登录来源。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1505.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -69,7 +72,7 @@ description: A transport agent can read and change every mail, and take commands
 description_zh: 传输代理可以读取和修改所有邮件，也可以通过邮件接收指令。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1505.002]
 logsource: {product: windows, category: activity}
 detection:
@@ -93,12 +96,14 @@ tags: [attack.t1098]
 logsource: {product: windows, category: activity}
 detection:
   granted:
-    Command|contains: [rolemember, ' add member ', 'grant control server', 'grant impersonate', 'alter login ']
+  - Command|contains: [rolemember, ' add member ', 'grant control server', 'grant impersonate', 'alter login ']
     Command|re:
     - 'sp_add(srv)?rolemember .{0,120}(sysadmin|securityadmin|serveradmin|db_owner)'
     - 'alter (server role \S+|role \[?db_(owner|securityadmin)\]?) add member '
     - 'grant (control server|impersonate) '
     - 'alter login \[?sa\]? (enable|with name)'
+  - {CommandSource: sql, Command|re: 'alter login \[?sa\]? with password|grant alter any (login|server role)|alter authorization on server role'}
+  - {Key|endswith: '\mssqlserver\parameters\sqlarg*', Value: [-m, '-m*sqlcmd*']}
   # In single-user mode, every local administrator is a system administrator of SQL Server.
   single_user:
     Command|contains: [start mssql, 'sqlservr ']

@@ -124,7 +124,7 @@ advice: Ask the user whether they did it. If not, isolate the machine, and find 
 advice_zh: 向用户核实是否本人操作。如不是，隔离主机，查明命令的启动来源和记录文件的去向。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1113, attack.t1123, attack.t1115]
 logsource: {product: windows, category: activity}
 detection:

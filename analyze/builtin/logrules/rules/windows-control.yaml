@@ -38,6 +38,7 @@ detection:
   ssh:
   - {Tool: [ssh, plink], Arguments|re: '^-r=(\S+:)?\d+(:\S+:\d+)?$|^-l=\S*:(3389|445|5985)$'}
   - {Tool: [ssh, plink], CommandSource: [process, service, task, autorun], Arguments|all: [-n], Arguments|re: '^-d=(\S+:)?\d+$'}
+  - {Tool: plink, Arguments: -pw, Arguments|re: '^-d=(\S+:)?\d+$'}
   condition: proxy or netsh or tool or ssh
 ---
 name: windows-tunnel-service
@@ -48,15 +49,18 @@ description_zh: 这类服务可以绕过边界防护把主机连到外部，并�
 level: medium
 proves: none
 tags: [attack.t1572, attack.t1090.003]
-logsource: {product: windows, category: dns_query}
+logsource: {product: windows, category: activity}
 detection:
   service:
-    QueryName|endswith: [.ngrok.io, .ngrok.com, .ngrok-agent.com, .ngrok-free.app, .trycloudflare.com, .argotunnel.com, .devtunnels.ms, .cpolar.cn,
+  - QueryName|endswith: &services [.ngrok.io, .ngrok.com, .ngrok-agent.com, .ngrok-free.app, .trycloudflare.com, .argotunnel.com, .devtunnels.ms,
+      .cpolar.cn,
       .cpolar.top, .natapp.cn, .natappfree.cc, .natfrp.com, serveo.net, .localtunnel.me, .portmap.io, .ngrok.app, .loca.lt, .localto.net,
       .localtonet.com, .pinggy.io, .pagekite.me, .btunnel.co.in, .tunnels.api.visualstudio.com, .onion, .tor2web.org]
+  - {DestinationHostname|endswith: *services}
   browser: {Image|endswith: [\chrome.exe, \msedge.exe, \firefox.exe, \iexplore.exe, \360se.exe, \360chrome.exe, \QQBrowser.exe]}
   dropped: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, ':\ProgramData\']}
-  condition: service and (dropped or not browser)
+  sysmon: {EventID: [3, 22]}
+  condition: sysmon and service and (dropped or not browser)
 ---
 name: windows-anonymizer
 title: Tor was started
@@ -73,6 +77,7 @@ detection:
   - {Tool: *tools}
   - {Activity: process_creation, ProgramPath|contains: \tor browser\}
   - {Tool: [curl, wget], Arguments|re: '\.onion([:/]|$)'}
+  - {Tool: [curl, wget], Arguments|re: '(127\.0\.0\.1|localhost):9[01]50$', Command|contains: socks}
   condition: started
 ---
 name: windows-reverse-shell
@@ -179,6 +184,7 @@ detection:
   - Origin: [web_server, database, application, remote_execution]
   - ParentProgram: [wscript, mshta, rundll32]
   - Image|contains: [\Users\Public\, \PerfLogs\, \inetpub\, \wwwroot\, \webapps\]
+  - {ParentKind: office}
   support_client: {Program: client32, Image|contains: [\AppData\, \ProgramData\, \Users\Public\]}
   condition: started and ((tool and covert) or support_client)
 ---
@@ -243,7 +249,9 @@ logsource: {product: windows, category: activity}
 detection:
   file: {Activity: file_write, Path|endswith: \drivers\etc\hosts}
   writer: [{Program: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, share]}, {ProgramPath|contains: [\users\, \programdata\, \temp\]}]
-  command: {Activity: command, Path|endswith: \drivers\etc\hosts}
+  command:
+  - {Activity: command, Path|endswith: \drivers\etc\hosts}
+  - {Key|endswith: \tcpip\parameters\databasepath, Value|contains: [\users\, \temp, \programdata]}
   condition: (file and writer) or command
 ---
 name: windows-exfiltration-tool
@@ -266,6 +274,7 @@ detection:
   - Command|contains|all: [' --transfers', ' --multi-thread-streams']
   - {Tool: rclone, Arguments: [mega, --no-check-certificate, --auto-confirm]}
   - {Tool: restic, Arguments: [backup, init], Arguments|re: '^(s3|rest):http://\d+\.\d+\.'}
+  - {Tool: [scp, pscp], ArgumentFolder: [shared, windows_temp], Command|re: '\.(zip|7z|rar|cab|dmp|tar|t?gz|xz|bz2) \S+@\S+:'}
   scheduled: {Origin: [scheduler, management], Command|contains: [backup, 备份]}
   condition: tool and not scheduled
 ---
@@ -293,14 +302,15 @@ detection:
   - {Tool: [curl, invoke-webrequest, invoke-restmethod], Arguments: [-d, -body], Tools: [whoami, systeminfo, tasklist, netstat, nltest],
       CommandSource: process}
   - {Tools: [invoke-webrequest, invoke-restmethod], Command|re: ' -body \((get-content|\[\S*file\]::readall)'}
+  - {CommandSource: process, Command|re: '\.upload(string|data)\((https?|ftp)://\d+\.\d+\.'}
   address: {Command|contains: ['http://', 'https://', 'ftp://']}
   inside: {Command|re: '://((10|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.|[\w-]+[:/]|[\w.-]+\.(gov\.cn|local)[:/])'}
   in_pings: {Command|contains|all: [networkinformation.ping, get-content, ' -readcount ', .send(]}
   condition: (upload and address and not inside) or in_pings
 ---
 name: windows-script-calls-web-service
-title: A script host looked up a paste, chat or file drop service
-title_zh: 脚本宿主解析了文本分享、聊天或文件中转服务的域名
+title: A script host or a stray program used a paste, chat, file drop or IP lookup service
+title_zh: 脚本宿主或可疑程序访问了文本分享、聊天、文件中转或 IP 查询服务
 description: Malware takes its orders from such public services and sends stolen data to them, because their names look harmless.
 description_zh: 恶意程序利用此类公共服务接收指令、回传窃取的数据，因为其域名看起来无害。
 advice: Check the program, its signature and the process that started it. If nobody can explain it, isolate the host and keep the file for analysis.
@@ -308,11 +318,21 @@ advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说
 level: medium
 proves: none
 tags: [attack.t1102, attack.t1567]
-logsource: {product: windows, category: dns_query}
+logsource: {product: windows, category: activity}
 detection:
   asked:
-    Image|contains: [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \regasm.exe, \regsvcs.exe, \installutil.exe, \vbc.exe, \powershell.exe, \pwsh.exe,
+  - Image|contains: &scripts [\Users\Public\, \Windows\Tasks\, \PerfLogs\, \regasm.exe, \regsvcs.exe, \installutil.exe, \vbc.exe, \powershell.exe,
+      \pwsh.exe,
       \wscript.exe, \cscript.exe, \mshta.exe, \rundll32.exe, \regsvr32.exe, \certutil.exe, \msbuild.exe]
-    QueryName|endswith: [pastebin.com, paste.ee, hastebin.com, rentry.co, api.telegram.org, discord.com, discordapp.com, transfer.sh, gofile.io, catbox.moe,
+    QueryName|endswith: &services [pastebin.com, paste.ee, hastebin.com, rentry.co, api.telegram.org, discord.com, discordapp.com, transfer.sh,
+      gofile.io, catbox.moe,
       webhook.site, mega.nz, mega.co.nz, anonfiles.com, ufile.io, temp.sh, ghostbin.co, pipedream.net, .workers.dev, note.youdao.com]
-  condition: asked
+  - {EventID: 3, Image|contains: *scripts, DestinationHostname|endswith: *services}
+  - {EventID: 22, Image|contains: [':\Temp\', \Windows\Temp\, \Local\Temp\, \AppData\Roaming\, ':\ProgramData\'], QueryName: [api.telegram.org,
+      pastebin.com, paste.ee, rentry.co]}
+  # Trojans ask for the host's public address from inside the program in which they hide.
+  address:
+    EventID: 22
+    QueryName|re|i: '(^|\.)(ipify\.org|(ip-api|icanhazip|wtfismyip|checkip\.amazonaws)\.com|ipinfo\.io|checkip\.dyndns\.org|ident\.me|ifconfig\.(me|co)|freegeoip\.app|(ipecho|myip\.ipip)\.net|cip\.cc)$'
+    Image|contains: [\Users\Public\, ':\Temp\', \wermgr.exe, \rundll32.exe, \regsvr32.exe, \mshta.exe, \Microsoft.NET\]
+  condition: asked or address

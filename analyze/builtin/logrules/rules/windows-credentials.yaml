@@ -136,6 +136,9 @@ detection:
   - {Key|endswith: \windows error reporting\localdumps\dumpfolder, Value|contains: [\users\public, \perflogs]}
   - {EventID: 7, Image|contains: [\Users\Public\, \PerfLogs\, \Windows\Tasks\], ImageLoaded|endswith: \dbgcore.dll}
   - {EventID: 7, Image|endswith: \rundll32.exe, OriginalFileName: comsvcs.dll, ImageLoaded|re|i: '^[a-z]:\\([^w]|windows\\temp)'}
+  - {EventID: 11, Path|endswith: .dmp, Path|re: '\\(keepass|mstsc|1password|bitwarden|todesk|sunloginclient|winlogon)[^\\]*$', Program: [taskmgr,
+      'procdump*', 'procexp*']}
+  - {Tool: procdump, Arguments|startswith: [keepass, mstsc, 1password, bitwarden, todesk, sunloginclient, winlogon]}
   condition: dump
 ---
 name: windows-lsa-package
@@ -241,11 +244,14 @@ detection:
   - {Tool: reg, Arguments: save, Arguments|re: '^(hklm|hkey_local_machine)\\system$', Arguments|endswith: [.save, .hive]}
   - {Command|re: 'file\]::(copy|readallbytes)\([^,]*\\config\\(sam|security)\b'}
   - {Tool: wbadmin, Arguments|re: '\\config\\(sam|security)\b'}
+  - {Tool: [curl, invoke-webrequest, tar], Arguments|re: '[\\/]system32[\\/]config[\\/](sam|security)$'}
   file:
   - Path|endswith: [\sam.hiv, \sam.hive, \sam.save, \security.hiv, \security.hive, \security.save]
   - Path|re: '\\(temp|public|desktop|downloads|programdata)\\sam([-_]20[\d-]+)?$'
   - {Path|endswith: [\sam, \security, \sam.bak, \sam.dmp, \sam.out], Program: [reg, esentutl, regedit]}
   - {Provider_Name: Microsoft-Windows-Kernel-General, EventID: 16, HiveName|contains: [\Temp\SAM, \Temp\SECURITY]}
+  - {Activity: file_write, Path|re: '\\(sam|security)(\.(hiv|hive|dmp|dump|save|dat|reg|old|copy))?$', PathFolder: [shared, windows_temp, user_temp],
+      Program: [reg, cmd, esentutl, xcopy, certutil], EventID: [11, 4663]}
   share: {EventID: 5145, RelativeTargetName|endswith: [\config\SAM, \config\SECURITY, \RegBack\SAM, sam.hiv, sam.hive, sam.save, security.hive, security.save]}
   names_only: {Tool: reg, Command|re: '^reg query \S+\\users\\names\\?( /s)?$'}
   backup:
@@ -328,6 +334,11 @@ detection:
   - Command|re: 'ntdsutil .{0,80}\bsn(apshot)? .{0,60}\b(create|mount)'
   - Command|re: 'wbadmin .{0,200}ntds\.dit'
   - {Tool: ntdsutil, Arguments: ifm}
+  - {Tool: [get-item, get-childitem], Arguments|endswith: \ntds.dit, PipedTo: copy-item}
+  - {Tool: [.copy, tar, certutil, takeown], Arguments|endswith: \ntds.dit}
+  - {Tool: [icacls, cacls], Arguments|endswith: \ntds.dit, Arguments: [-grant, -g]}
+  - {Tool: mklink, Arguments|endswith: [\windows\ntds, \ntds.dit]}
+  - {Tool: wbadmin, Arguments|re: '^-(include|items)=.*\\ntds\b'}
   condition: (file and not own_folder) or engine or created or command
 ---
 name: windows-shadow-copy-opened
@@ -341,7 +352,7 @@ level: medium
 proves: none
 routine: script
 tags: [attack.t1003.003, attack.t1003.002, attack.t1006]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   made:
   - {Tool: vssadmin, Arguments|all: [create, shadow]}
@@ -353,6 +364,9 @@ detection:
   - {Tool: [vshadow, vshadow64], Arguments: [-p, -nw], Arguments|startswith: 'c:'}
   - {Tool: [mklink, copy, xcopy, robocopy, copy-item, type, dir], Arguments|contains: harddiskvolumeshadowcopy}
   - {Tool: esentutl, Arguments: -vss}
+  - {EventID: 7, ImageLoaded|endswith: [\vssapi.dll, \vss_ps.dll], Image|contains: [\Users\Public\, \PerfLogs\, \Windows\Tasks\, \Desktop\,
+      \esentutl.exe]}
+  - {Tool: [new-item, .copy], Arguments|contains: harddiskvolumeshadowcopy}
   backup: {Tool: vssadmin, Arguments|re: '^-for=([d-z]:|\S+volume\{)'}
   condition: made and not backup
 ---
@@ -417,7 +431,9 @@ proves: credential_theft victim:suspicious
 tags: [attack.t1555.004, attack.t1552.004]
 logsource: {product: windows, category: activity}
 detection:
-  command: {Tool: [copy, xcopy, robocopy, copy-item, dir, get-childitem, 7z, rar], Arguments|re: '\\microsoft\\(credentials|protect|vault)\b'}
+  command:
+  - {Tool: [copy, xcopy, robocopy, copy-item, dir, get-childitem, 7z, rar], Arguments|re: '\\microsoft\\(credentials|protect|vault)\b'}
+  - {Tool: [type, certutil, esentutl, tar], Arguments|re: '\\microsoft\\(credentials|protect|vault)\\'}
   share:
   - EventID: 5145
     ShareName|endswith: \C$
@@ -448,6 +464,7 @@ detection:
   - Command|contains|all: [credentials.passwordvault, retrieveall]
   - Command|contains|all: [credenumerate, advapi32, credentialblob]
   - {Tool: [findstr, find, select-string], Tools: cmdkey, CommandSource: process, SearchPattern|contains: [admin, domain]}
+  - {Activity: file_write, Path|endswith: .crd, Program: [credwiz, rundll32]}
   backup: {EventID: 5376, Channel: Security}
   condition: command or backup
 ---
@@ -485,7 +502,9 @@ detection:
   # A line or a script as a whole also has the names of the files that it only deletes.
   with_cleanup: {Tools: [del, erase, rd, rmdir, remove-item], Tool: [null, cmd, powershell]}
   dropped: {ProcessName|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\]}
-  condition: (command and not cleanup and not with_cleanup) or (opened and (dropped or not browser)) or share
+  copied: {EventID: 11, Path|endswith: [\login data, \key4.db, \logins.json, \cookies.sqlite], PathFolder: [shared, windows_temp, user_temp],
+      Program: [cmd, powershell, pwsh, xcopy, esentutl, wscript, rundll32, regasm]}
+  condition: (command and not cleanup and not with_cleanup) or (opened and (dropped or not browser)) or share or copied
 ---
 name: windows-application-passwords
 title: The saved passwords of a remote-access or management tool were read
@@ -515,6 +534,10 @@ detection:
   - {Tool: [reg, get-itemproperty],
       Command|re: '^(reg (query|export|save)|get-itemproperty) .*\\(openssh\\agent\\keys|intelliforms\\storage2|snmp\\parameters\\validcommunities)',
       CommandSource: process}
+  - {Tool: [copy, xcopy, robocopy, copy-item, 7z, rar], Arguments|re: '\\(firefox\\profiles|user data(\\(default|profile \d+))?)\\?\*?$', ArgumentFolder: [shared,
+      windows_temp, user_temp], CommandSource: process}
+  - {EventID: 4663, ObjectName|contains: [\.ssh\id_, \Telegram Desktop\tdata\, \.aws\credentials, \PuTTY\Sessions, \Xshell\Sessions\,
+      \IntelliForms\Storage2, \Thunderbird\Profiles\, \discord\Local Storage\], ProcessName|contains: [\Users\Public\, \Temp\, \Microsoft.NET\]}
   # Compliance checks list these files without reading them.
   listed: {Tool: [dir, get-childitem], EventID: [800, 4103, 4104]}
   passed_on: [{PipedTo: &readers [copy-item, get-content, select-string, compress-archive, get-itemproperty]}, {PipedTo: foreach-object,
@@ -567,6 +590,7 @@ detection:
   - SearchPattern|contains: cpassword
   - {Tool: [findstr, dir, get-childitem], Arguments|contains: \sysvol\, Arguments|endswith: [groups.xml, '\*.xml']}
   - Command|contains: [get-gpppassword, get-gppautologon, get-cachedgpppassword, get-decryptedcpassword, gpp-decrypt]
+  - {Tool: [type, get-content, copy, copy-item], Arguments|re: '\\sysvol\\.*\\preferences\\groups\\groups\.xml$', CommandSource: process}
   condition: searched
 ---
 name: windows-password-search
@@ -598,6 +622,7 @@ detection:
   - {Tool: [findstr, select-string], SearchPattern|re: *secret, Arguments: [-s, -si, -is, -spin, -sim]}
   - {Tool: [get-content, select-string], Command|contains: historysavepath}
   - {Tool: get-childitem, Arguments: -recurse, Arguments|re: '^(-\w+=)?\*(passw|密码|口令)', CommandSource: process}
+  - {Command|contains: ['description=\*pass', 'description=\*pwd', '(userpassword=\*)', '(unixuserpassword=\*)']}
   written: {Tool: reg, Arguments: [add, delete]}
   condition: searched and not written
 ---
@@ -639,6 +664,7 @@ detection:
   - {Tool: [type, get-content, copy, xcopy, robocopy, copy-item], Arguments|re: '\\\.ssh\\id_(rsa|ed25519|ecdsa)$'}
   - {Tool: [findstr, find], SearchPattern|re: '^\W*\.(key|pfx|p12|ppk)$|private key'}
   - {Activity: file_write, Path|endswith: [.pfx, .pvk], Path|contains: [\local_machine_, \current_user_, _exchange_capi_, \cert_system_store_]}
+  - {EventID: 11, Path|endswith: [.pfx, .p12, .pvk], PathFolder: [shared, windows_temp], Program: [certutil, powershell, pwsh, rundll32]}
   condition: command
 ---
 name: windows-credential-prompt
@@ -673,7 +699,7 @@ level: medium
 proves: none
 routine: setting
 tags: [attack.t1040]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   started:
   - Command|re: 'netsh trace start .{0,200}capture ?= ?yes'
@@ -682,6 +708,7 @@ detection:
   - Command|contains: [pktmon start, add-neteventpacketcaptureprovider -]
   - {Tool: [tshark, dumpcap, windump], Arguments: -i, ParentKind: [shell, script_host]}
   - {Tool: pktmon, Arguments|all: [filter, add]}
+  - {EventID: 6, ImageLoaded|contains: \WinDivert, ImageLoaded|re|i: '\\(users|temp|programdata)\\'}
   condition: started
 ---
 name: windows-dcsync
@@ -893,9 +920,11 @@ tags: [attack.t1555.004]
 logsource: {product: windows, category: image_load}
 detection:
   loaded:
-    ImageLoaded|endswith: \vaultcli.dll
+  - ImageLoaded|endswith: \vaultcli.dll
     Image|contains: [\powershell.exe, \pwsh.exe, \wscript.exe, \cscript.exe, \regsvr32.exe, \msbuild.exe, \regasm.exe, \regsvcs.exe, \installutil.exe,
       \Users\Public\, \Windows\Tasks\, \PerfLogs\]
+  - {ImageLoaded|endswith: [\Mozilla Firefox\nss3.dll, \Mozilla Thunderbird\nss3.dll], Image|contains: [\Users\Public\, ':\Temp\', \Microsoft.NET\,
+      \powershell.exe, \rundll32.exe]}
   condition: loaded
 ---
 name: windows-secret-file-fetched
@@ -909,10 +938,11 @@ tags: [attack.t1552.001, attack.t1552.004, attack.t1039]
 logsource: {product: windows, category: share_access}
 detection:
   read:
-    Share: [admin$, '?$']
+  - Share: [admin$, '?$']
     Access: read
     Path|endswith: [.kdbx, .ppk, \id_rsa, \id_ed25519, \unattend.xml, \sysprep.inf, \consolehost_history.txt, \.git-credentials, \.aws\credentials, \winscp.ini,
       \sitemanager.xml, \confcons.xml, \lsass.dmp, 'windows\temp\\*.dmp', .kirbi]
+  - {Access: read, Path|re: '(^|\\)lsass[^\\]*\.dmp$'}
   routine: [{SubjectUserName|endswith: $}, {Access: write}]
   condition: read and not routine
 ---
@@ -949,3 +979,36 @@ correlation:
   aliases: {session: {windows-base-computer-ntlm-logon: TargetLogonId, windows-base-computer-replicates: SubjectLogonId}}
   group-by: [Computer, session]
   timespan: 5m
+---
+name: windows-base-account-named
+title: An account was created or renamed
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  named: {EventID: [4720, 4741, 4781]}
+  condition: named
+---
+name: windows-base-secrets-replicated
+title: An account replicated the directory's secrets
+level: informational
+logsource: {product: windows, service: security}
+detection:
+  replicated: {EventID: 4662, Properties|contains: [1131f6ad-9c07-11d1-f79f-00c04fc2dcd2, Replicating Directory Changes All]}
+  condition: replicated
+---
+name: windows-dcsync-by-new-account
+title: A new or renamed account copied the domain's password hashes
+title_zh: 新建或刚改名的账号复制了域内口令散列
+description: An intruder may name an account like a domain controller or a synchronisation service. A new controller does the same once.
+description_zh: 入侵者可能将账号伪装成域控制器或同步服务的账号。新部署的域控制器也会触发一次。
+advice: Ask whether a controller or a synchronisation service was installed. If not, disable the account and change all passwords, that of krbtgt twice.
+advice_zh: 核实是否新部署了域控制器或同步服务。如不是，禁用该账号并更换全部口令，其中 krbtgt 须更换两次。
+level: high
+proves: none
+tags: [attack.t1003.006]
+correlation:
+  type: temporal_ordered
+  rules: [windows-base-account-named, windows-base-secrets-replicated]
+  aliases: {account: {windows-base-account-named: TargetSid, windows-base-secrets-replicated: SubjectUserSid}}
+  group-by: [account]
+  timespan: 24h

@@ -19,7 +19,13 @@ detection:
   - {Tool: [del, erase, remove-item], Arguments|contains: \winevt\logs}
   - {Command|contains: ['eventlog]::delete(', '-name cleareventlog', '-methodname cleareventlog']}
   - {Tool: wmic, Arguments: cleareventlog}
-  archive: {Tool: [del, erase, remove-item], Command|re: '^[^\\]*(\\[\w]+)*\\logs\\archive-[^\\]*$'}
+  - {Tool: [get-childitem, get-item], Command|re: '\\winevt\\logs(\\\*?|\\(\*|security|system)\.evtx)?( -(recurse|force|file|(filter|include) (\*|security|system)\.evtx))*$',
+      PipedTo: remove-item}
+  - {Command|re: 'file\]::delete\([^)]*\\winevt\\logs\\(security|system|microsoft)'}
+  archive:
+  - {Tool: [del, erase, remove-item], Command|re: '^[^\\]*(\\[\w]+)*\\logs\\archive-[^\\]*$'}
+  - {Tool: [get-childitem, get-item], PipedTo: where-object, ScriptBlockText|re|i: &old '-(like|match) \W*archive|time\w* -l[te] '}
+  - {Tool: [get-childitem, get-item], PipedTo: where-object, CommandLine|re|i: *old}
   condition: cleared or (command and not archive)
 ---
 name: windows-traces-removed
@@ -29,7 +35,7 @@ description: The command deletes the file system's journal, web logs, or the his
 description_zh: 命令删除了文件系统日志、Web 日志，或命令、程序运行、远程桌面连接的历史记录。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1070, attack.t1070.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -52,6 +58,14 @@ detection:
   - {Tool: [set-content, out-file], Command|contains: [consolehost_history, historysavepath]}
   - {Tool: [del, erase], Tools: [ping, choice], Arguments|endswith: .exe, ArgumentFolder: [shared, app_data, downloads, desktop],
       CommandSource: process}
+  - {DeletedKey|re: '^hkcu\\software\\classes\\(ms-settings|mscfile|exefile|launcher\.systemsettings)(\\shell\\(open|runas)\b|$)', Program: [reg,
+      powershell, pwsh]}
+  - {EventID: 4663, AccessMask: '0x10000', ObjectName|endswith: [\ConsoleHost_history.txt, \Default.rdp, '\winevt\Logs\Security.evtx'],
+      ProcessName|endswith: [\cmd.exe, \powershell.exe, \pwsh.exe, \explorer.exe]}
+  - {Tool: attrib, Arguments|endswith: default.rdp, Arguments: -h}
+  - {EventID: [23, 26], TargetFilename|endswith: [\ConsoleHost_history.txt, '\TeamViewer*_Logfile.log', \Connections_incoming.txt, \ad.trace],
+      Image|endswith: [\explorer.exe, \cmd.exe, \powershell.exe]}
+  - {Tool: [del, rd, rmdir], Arguments|contains: \inetpub\logs\logfiles, Arguments: -s, CommandSource: process}
   condition: erased
 ---
 name: windows-audit-disabled
@@ -86,6 +100,21 @@ detection:
   - {Key|endswith: '\winevt\channels\\*\enabled', Value: '0', Program: [powershell, pwsh, wscript, cscript]}
   - {Key|contains: \services\sysmondrv\parameters\, Program: [reg, regedit, powershell, pwsh]}
   - {Key|endswith: '\services\eventlog\\*\file', Value|contains: [\temp\, \users\]}
+  - {Tool: [del, erase, remove-item], Arguments|endswith: \audit\audit.csv, CommandSource: process}
+  - {Key|endswith: \policy\poladtev\(default), Program: [reg, regedit, powershell, pwsh]}
+  - {Key|endswith: \lsa\scenoapplylegacyauditpolicy, Value: '0', Program: [reg, powershell, pwsh]}
+  - {Tool: [set-autologgerconfig, update-autologgerconfig, remove-autologgerconfig], Arguments|contains: [eventlog-, defender]}
+  - {Command|contains: .savechanges(,
+      Command|re: '(eventlogconfiguration|get-winevent -listlog).{0,200}\.isenabled ?= ?\$false.{0,40}\.savechanges\(', CommandSource: process}
+  - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 16, Configuration|contains: [\Users\Public\, \PerfLogs\, \Windows\Tasks\, ' -c --']}
+  - {Tool: net, Arguments|all: [stop, windows event log]}
+  - {Command|re: 'get-(service|process) (-name )?(eventlog|sysmon(64)?) ?(\)\.(stop|kill)\(|\| ?set-service -startuptype disabled)'}
+  - {Key|endswith: ['\autologger\eventlog-*\matchanykeyword', '\autologger\eventlog-*\enablelevel', \services\eventlog\security\customsd],
+      Program: reg}
+  - {Tool: [ren, move, del, rename-item], Arguments|endswith: [\sysmondrv.sys, \wevtsvc.dll], CommandSource: process}
+  - {Tool: auditpol, Arguments|all: [-option=crashonauditfail, -value=disable]}
+  - {Tool: sc, Arguments|all: [config, eventlog], Arguments|startswith: [depend=, obj=]}
+  - {Tool: fltmc, Arguments|all: [detach, 'sysmon*']}
   policy:
     EventID: 4719
     AuditPolicyChanges|contains: ['%%8448', '%%8450']
@@ -141,6 +170,7 @@ detection:
   - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 1, Image|endswith: \WerFault.exe, ParentCommandLine|endswith: -s EventLog}
   - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 4, State: Stopped}
   - {Provider_Name: Microsoft-Windows-FilterManager, EventID: 1, DeviceName: SysmonDrv}
+  - {Provider_Name: Service Control Manager, EventID: 7040, param4: [EventLog, Sysmon, Sysmon64], param3: [demand start, 按需启动]}
   condition: service
 ---
 name: windows-defender-disabled
@@ -199,6 +229,11 @@ detection:
   - {Key|endswith: [\disableantimalware, \disablerawwritenotification, \disableremovabledrivescanning, \disablegenericreports,
       \forcedefenderpassivemode], Value: '1'}
   - {Key|endswith: [\exploitguard_asr_rules, \realtimesignaturedelivery, \allowfastservicestartup], Value: '0'}
+  - {EventID: [13, 4657], Key|endswith: [\submitsamplesconsent, \wpptracinglevel, \quickscaninterval, \throttledetectioneventsrate,
+      \firstaugraceperiod, \configureappinstallcontrolenabled, \enablefilehashcomputation, \preventoverride], Program: [reg, powershell, pwsh,
+      wscript, cscript], Value: ['0', '2']}
+  - {Key|endswith: [\disablescanonupdate, \disableprotocolrecognition, \disableupdateonstartupwithoutengine, \disableinformationprotectioncontrol],
+      Value: '1'}
   other:
   - Key|endswith: [\services\windefend\start, \services\wdfilter\start, \services\wdnissvc\start, \services\wdboot\start, \services\wdnisdrv\start,
       \services\sense\start,
@@ -211,6 +246,8 @@ detection:
   - {Key|endswith: \pendingfilerenameoperations, Value|contains: [msmpeng, mssense, csfalcon, zhudongfangyu], Program: [reg, powershell, pwsh]}
   - {Key|endswith: [\services\windefend\start, \services\wdfilter\start, \services\wdboot\start], Value: '3', Program: [reg, powershell, pwsh]}
   - {Key|endswith: \microsoft\amsi\featurebits, Value: '1'}
+  - {Provider_Name: Service Control Manager, EventID: 7040, param4: [WdFilter, WdBoot, WdNisSvc, WdNisDrv], param3: [disabled, 已禁用, 禁用]}
+  - {Tool: sc, Arguments: [start=disabled, delete], Arguments|re: '^(wdboot|wdnisdrv)$'}
   managed:
     Program: [msmpeng, svchost, ccmexec, 360tray, 360safe, zhudongfangyu, hipsdaemon, hipsmain, qqpcrtp]
     ProgramPath|contains: [':\program files', ':\programdata\microsoft\windows defender\', ':\windows\system32\', ':\windows\ccm\']
@@ -229,7 +266,9 @@ detection:
   - {Tool: [mklink, ren, move, rename-item], Arguments|contains: [\windows defender\platform, \msmpeng.exe, \wdfilter.sys, \system32\amsi.dll]}
   - {Tool: regsvr32, Arguments: -u, Arguments|contains: \windows defender\}
   - {Tool: set-mppreference, Arguments|re: '^-(enablecontrolledfolderaccess|enablenetworkprotection|(l|m|h|s|unk)tdefac)=(0|6|allow)$'}
-  installed: {Tool: add-mppreference, Command|re: '^add-mppreference -exclusion\w+ [a-z]:\\program files( \(x86\))?\\[^,:]+$'}
+  installed:
+  - {Tool: add-mppreference, Command|re: '^add-mppreference -exclusion\w+ [a-z]:\\program files( \(x86\))?\\[^,:]+$'}
+  - {Tool: add-mppreference, Command|re: '^add-mppreference -exclusionextension ([*.]*(mdf|ldf|ndf|trn|edb|a?vhdx?|vmdk)[, ]*)+$'}
   removed: {DeletedKey|contains: '\microsoft\amsi\providers\{'}
   own_log: {Provider_Name: Microsoft-Windows-Windows Defender}
   reported:
@@ -238,6 +277,8 @@ detection:
       DisableIOAVProtection = 0x1, DisableScriptScanning = 0x1, DisableBlockAtFirstSeen = 0x1, EnableControlledFolderAccess = 0x0,
       \AllowedApplications\, '\ASR\Rules\\* = 0x0', 'DefaultAction\\* = 0x6', EnableNetworkProtection = 0x0]}
   - {EventID: 5007, NewValue|contains: *settings}
+  - {EventID: 5007, New Value|contains: [DisableOnAccessProtection = 0x1, DisableArchiveScanning = 0x1, DisableIntrusionPreventionSystem = 0x1,
+      \ASROnlyExclusions\]}
   condition: (((defender and setting) or other or removed) and not managed) or (command and not installed) or (own_log and reported)
 ---
 name: windows-antivirus-stopped
@@ -267,6 +308,9 @@ detection:
   - PipedTo: [stop-process, stop-service]
   - {Tool: [suspend-service, remove-service]}
   - {Tool: [sc, psservice], Arguments: [pause, stop]}
+  - {Tool: get-package, PipedTo: uninstall-package}
+  - {Command|re: '(get-process|get-service|win32_service) [^|;]{0,30}(windefend|msmpeng|mssense|360tray|zhudongfangyu|hipsdaemon)\b.{0,30}(\.(kill|stop|stopservice)\(|\| ?set-service -startuptype disabled)'}
+  - {Tool: [fltmc, sc], Arguments: [detach, privs]}
   installer: [{ParentKind: installer}, {ParentFolder: installed, ParentImage|contains: [\360\, \Huorong\, \QQPCMgr\, \QAX\, \Sangfor\]}]
   accessory: {Command|re: '^\S+( stop| delete| [-/]\w+)* (mcafee ?webadvisor|sophos autoupdate( service)?)( [-/]\w+| silentlycontinue)*$'}
   condition: product and stop and not installer and not accessory
@@ -295,7 +339,7 @@ advice: Ask the administrator for the approved change. If there is none, undo it
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，并查明是哪个账号和程序所为。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1562.004]
 logsource: {product: windows, category: activity}
 detection:
@@ -314,6 +358,11 @@ detection:
   - {Tool: netsh, Arguments: allowedprogram, ArgumentFolder: [shared, user_temp, windows_temp]}
   - {Tool: [new-netqospolicy, add-dnsclientnrptrule], Arguments|contains: [msmpeng, mssense, endpoint.security.microsoft]}
   - {Tool: netsh, Command|re: 'add rule name=[^=]*( (dir=in|action=allow|protocol=any|enable=yes|profile=any)){2,}$'}
+  - {Key|contains: \firewallpolicy\, Key|endswith: \defaultinboundaction, Value: '0'}
+  - {Key|contains: [\firewallpolicy\firewallrules\, \authorizedapplications\list\], Program: [reg, wscript, cscript, mshta],
+      Value|contains: [action=allow, ':enabled:']}
+  - {Tool: [sc, net], Arguments: [stop, delete], Arguments|re: '^(mpssvc|windows (defender )?firewall)$'}
+  - {Tool: wmic, Arguments: [stopservice, delete], Command|contains: mpssvc}
   setting:
   - {Provider_Name|contains: Firewall, EventID: [2003, 2082], SettingType: 1, SettingValueString: ['No', 否]}
   - {EventID: 4950, SettingType|startswith: [Enable Windows, 启用 Windows], SettingValue: ['No', 否]}
@@ -375,6 +424,7 @@ detection:
   - {Key|endswith: [\zones\3\1201, \zones\3\1004, \zones\3\1806], Value: '0'}
   - {Key|contains: [\explorer\disallowrun\, \safer\codeidentifiers\0\paths\], Value|contains: [msmpeng, defender, 360tray, 360safe, hipstray, avp.exe,
       kaspersky, malwarebytes, eset]}
+  - {Key|endswith: \wdigest\negotiate, Value: '1'}
   command:
   - {Command|re: 'fsutil behavior set symlinkevaluation .{0,20}r2[lr]:1'}
   - {Tool: set-processmitigation, Arguments: -disable}
@@ -383,6 +433,7 @@ detection:
   - {Tool: bcdedit, Command|re: ' (nx alwaysoff|disableelamdrivers (yes|on|true))|disable-lsa-iso'}
   - {Tool: reg, Arguments: import, Arguments|endswith: [.txt, .dat, .jpg, .png, .log]}
   - {Tool: add-appxpackage, Arguments: -allowunsigned}
+  - {Tool: secedit, Arguments: [-configure, -import], ArgumentFolder: shared}
   unlocked: {DeletedKey|endswith: \environment\__pslockdownpolicy}
   managed: {Program: [svchost, tiworker, trustedinstaller, ccmexec], ProgramFolder: protected}
   condition: (weakened or command or unlocked) and not managed
@@ -394,7 +445,7 @@ description: A program other than Office allowed all macros, gave them access to
 description_zh: Office 之外的程序启用了所有宏、允许访问 VBA 工程，或关闭了受保护的视图。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -427,7 +478,9 @@ detection:
   - {EventID: 4826, DisableIntegrityChecks: '%%1842'}
   # Ransomware registers itself for safe mode, in which security software does not start.
   safe_mode: {Key|contains: [\control\safeboot\minimal\, \control\safeboot\network\], Program: [reg, powershell, pwsh, wscript, cscript]}
-  condition: changed or started or safe_mode
+  # These elements of the boot configuration switch off integrity checks and allow test signatures.
+  stored: {Key|startswith: hklm\bcd00000000\, Key|endswith: [\16000048\element, \16000049\element], Program: [reg, powershell, pwsh]}
+  condition: changed or started or safe_mode or stored
 ---
 name: windows-started-in-test-mode
 title: Windows started with test signatures or a kernel debugger allowed
@@ -459,19 +512,21 @@ detection:
   condition: added
 ---
 name: windows-root-certificate-from-temp
-title: A root certificate from a temporary folder was trusted
-title_zh: 信任了临时目录中的根证书
+title: A root certificate from a temporary folder or a stray program was trusted
+title_zh: 信任了来自临时目录或可疑程序的根证书
 description: Whoever has its key can read the encrypted traffic of this machine and sign programs for it. No installer has added it.
 description_zh: 持有其私钥的人可以解密本机的加密流量，并为程序签名；该证书不是由安装程序添加的。
 level: medium
 proves: none
 routine: setting
 tags: [attack.t1553.004]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   added:
   - {Tool: certutil, Arguments|all: [-addstore, root], ArgumentFolder: [shared, user_temp, windows_temp], ParentKind: [shell, script_host]}
   - {Tool: [import-certificate, certmgr], Arguments|endswith: root, ArgumentFolder: [shared, user_temp, windows_temp]}
+  - {Key|endswith: '\root\certificates\\*\blob', Program: [reg, wscript, cscript, mshta]}
+  - {Key|endswith: '\root\certificates\\*\blob', ProgramFolder: [shared, received]}
   managed: {Origin: [installer, management]}
   condition: added and not managed
 ---
@@ -556,7 +611,7 @@ description: A tiny log overwrites itself within minutes, and a locked one canno
 description_zh: 过小的日志几分钟内就会被覆盖，被限制访问的日志无法转发；两者都不会留下清除日志时的事件。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1562.002, attack.t1070.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -565,7 +620,9 @@ detection:
   - Command|re: 'limit-eventlog .{0,120}-maximumsize (\d{1,3}kb|1mb)'
   - {Key|contains: \services\eventlog\, Key|endswith: \maxsize, Value|re: '^\d{1,6}$', Program: [reg, powershell, pwsh]}
   locked: {Key|endswith: [\customsd, \channelaccess], Key|contains: [\eventlog\, \winevt\channels\], Value|contains: '(d;', Program: [reg, powershell, pwsh]}
-  deleted: {Provider_Name: Microsoft-Windows-Sysmon, EventID: [23, 26], TargetFilename|contains: \winevt\Logs\}
+  deleted:
+  - {Provider_Name: Microsoft-Windows-Sysmon, EventID: [23, 26], TargetFilename|contains: \winevt\Logs\}
+  - {Access: delete, Path|re: '\\winevt\\logs\\(security|system|microsoft)[^\\]*\.evtx$'}
   routine: [{Image|endswith: ':\Windows\System32\svchost.exe'}, {TargetFilename|contains: \Archive-}]
   condition: shrunk or locked or (deleted and not routine)
 ---
@@ -601,7 +658,7 @@ advice: Ask the administrators for the approved change. If there is none, undo i
 advice_zh: 向管理员核实是否有对应的变更审批。如没有，撤销该变更，停用操作者账号，并排查其登录来源。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1562.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -613,10 +670,10 @@ detection:
   condition: changed
 ---
 name: windows-security-service-disabled
-title: The service of the firewall or of a security function was disabled
-title_zh: 防火墙或安全功能的服务被禁用
-description: The service will not start again, also after a restart.
-description_zh: 该服务将不再启动，重启之后也是如此。
+title: The service of the firewall or of a security function was stopped or disabled
+title_zh: 防火墙或安全功能的服务被停止或禁用
+description: A disabled service will not start again, also after a restart.
+description_zh: 被禁用的服务将不再启动，重启之后也是如此。
 level: medium
 proves: none
 routine: script
@@ -632,6 +689,14 @@ detection:
   - {Tool: [stop-service, remove-service], Arguments: [bfe, wscsvc, sense, securityhealthservice]}
   - {Tool: [sc, set-service], Arguments: [start=demand, manual], Arguments|contains: [windefend, wdfilter, zhudongfangyu, hipsdaemon, mcshield,
       sepmasterservice]}
+  - {Tool: net, Arguments|all: [stop], Arguments: [security center, samss, security accounts manager]}
+  - {Tool: [taskkill, stop-process, pskill], Arguments: [lsass, lsass.exe]}
+  - {Provider_Name: Service Control Manager, EventID: 7040, param3: [disabled, 已禁用, 禁用],
+      param4|re|i: '^(zhudongfangyu|hipsdaemon|qqpcrtp|sepmasterservice|mcshield|savservice|ekrn|csagent|csfalconservice|sentinelagent|mbamservice)$'}
+  - {Key|endswith: \start, Value: '4',
+      Key|re: '\\services\\(zhudongfangyu|hipsdaemon|qqpcrtp|sepmasterservice|mcshield|savservice|ekrn|csagent|csfalconservice|sentinelagent|mbamservice)\\'}
+  - {Program: [reg, powershell, pwsh],
+      DeletedKey|re: '\\services\\(zhudongfangyu|hipsdaemon|qqpcrtp|sepmasterservice|mcshield|savservice|ekrn|csagent|csfalconservice|sentinelagent|mbamservice)$'}
   installed: {ProgramPath|contains: [':\program files', \system32\services.exe]}
   condition: disabled and not installed
 ---
@@ -659,7 +724,7 @@ description: Without it, a safeguard, a log or a security service falls back to 
 description_zh: 删除后，相应的防护措施、日志或安全服务将恢复为关闭状态。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1112, attack.t1562.001]
 logsource: {product: windows, category: registry_deletion}
 detection:
@@ -678,9 +743,13 @@ detection:
       \strongcertificatebindingenforcement, \restrictsendingntlmtraffic, \restrictdriverinstallationtoadministrators,
       \blockcontentexecutionfrominternet, \services\wdboot, \services\wdnissvc, \services\wscsvc, \services\securityhealthservice, \services\vss,
       \microsoft\amsi\providers, \policies\microsoft\windowsfirewall]}
+  - {EventID: [12, 4657], DeletedKey|contains: [\control\safeboot\minimal\, \control\safeboot\network\, \winevt\channels\, \winevt\publishers\,
+      \firewallpolicy\, \microsoft\windows defender\], Program: [reg, powershell, pwsh, wscript, cscript]}
   windows: {Program: [svchost, services, tiworker, trustedinstaller, poqexec, setuphost, msiexec, msmpeng, mmc, wevtutil, ccmexec, omadmclient,
       'sysmon*'], ProgramFolder: protected}
-  condition: deleted and not windows
+  # SmartScreen is on when no policy is set, so scripts delete the policy to turn it on.
+  default_restored: {EventID: 4104, DeletedKey|endswith: \system\enablesmartscreen}
+  condition: deleted and not windows and not default_restored
 ---
 name: windows-attack-reported
 title: Windows reported an attempted attack
@@ -711,4 +780,36 @@ detection:
         Data|contains: [Trojan., Trojan/, Troj/, Backdoor., HackTool, Mimikatz, Meterpreter, Webshell, Ransom.]}
   - {Provider_Name: Microsoft Antimalware, EventID: [1006, 1116, 1117]}
   - {EventID: 4100, Payload|contains: ScriptContainedMaliciousContent}
-  condition: exploit or mitigated or netlogon or kerberos or audited or library or antivirus
+  - {Channel: Windows PowerShell, EventID: 800, Data|contains: &blocked [contains malicious content and has been blocked, 此脚本包含恶意内容]}
+  - {EventID: [4100, 4103], Payload|contains: *blocked}
+  mitigated_call: {Provider_Name: Microsoft-Windows-Security-Mitigations, EventID: [11, 12], ProcessPath|endswith: [\MpCmdRun.exe, \NisSrv.exe]}
+  condition: exploit or mitigated or netlogon or kerberos or audited or library or antivirus or mitigated_call
+---
+name: windows-base-restriction-set
+title: A command or a stray program restricted the desktop or the updates
+level: informational
+logsource: {product: windows, category: registry_write}
+detection:
+  restricted: {EventID: [13, 4657], Value: '1', Key|endswith: ['\policies\explorer\no*', '\policies\explorer\hide*',
+      '\policies\explorer\startmenulogoff', '\policies\system\disable*', '\policies\system\no*', \disablenotificationcenter, \au\noautoupdate,
+      \disablewindowsupdateaccess, \donotconnecttowindowsupdateinternetlocations, \dontofferthroughwuau, \windows error reporting\disabled]}
+  writer: [{Program: [reg, powershell, pwsh, wscript, cscript, mshta]}, {ProgramFolder: writable}]
+  managed: [{Origin: management}, {fengsui.process.run_by: [site_script, signed_program]}]
+  condition: restricted and writer and not managed
+---
+name: windows-restrictions-set
+title: Many functions of Windows were switched off at once
+title_zh: Windows 的多项功能被集中关闭
+description: Four restrictions of the desktop or of updates were set without group policy. Malware does this to hinder its removal.
+description_zh: 未经组策略即设置了四项桌面或更新限制。恶意程序常以此阻碍清除。
+advice: Find the program that wrote the values, and ask the administrator whether the change was planned.
+advice_zh: 查明写入这些注册表值的程序，并向管理员核实是否为计划内变更。
+level: medium
+proves: none
+tags: [attack.t1112]
+correlation:
+  type: value_count
+  rules: [windows-base-restriction-set]
+  group-by: [Computer]
+  timespan: 2m
+  condition: {field: Key, gte: 4}

@@ -121,7 +121,9 @@ detection:
     AttributeLDAPDisplayName: member
     OperationType: '%%14674'
     ObjectDN|startswith: ['CN=Domain Admins,', 'CN=Enterprise Admins,', 'CN=Schema Admins,', 'CN=Administrators,CN=Builtin,', 'CN=DnsAdmins,']
-  primary_group: {EventID: [4738, 4742], PrimaryGroupId: [512, 518, 519]}
+  primary_group:
+  - {EventID: [4738, 4742], PrimaryGroupId: [512, 518, 519]}
+  - {EventID: 5136, AttributeLDAPDisplayName: primaryGroupID, AttributeValue: [512, 518, 519], OperationType: '%%14674'}
   command:
   - {Tool: net, Arguments|all: [group, '-ad*'], Command|re: '(domain|enterprise|schema) admins'}
   - {Tool: [add-adgroupmember, add-domaingroupmember, add-adprincipalgroupmembership], Command|re: '(domain|enterprise|schema) admins|dnsadmins'}
@@ -130,6 +132,7 @@ detection:
   - {Tool: [add-localgroupmember, add-adgroupmember], Arguments: *operators}
   - {Tool: add-adgroupmember, Arguments: administrators}
   - {Tool: [net, new-adgroup, add-adgroupmember], Arguments: esx admins, Command|re: '^(new|add)-| /ad'}
+  - {Tool: get-adgroup, Arguments: [domain admins, enterprise admins, schema admins], PipedTo: add-adgroupmember}
   condition: (joined and group) or member or primary_group or command
 ---
 name: windows-self-added-to-group
@@ -181,6 +184,8 @@ detection:
   # These are the same flags in the usual values of users and computers.
   - {EventID: 5136, AttributeLDAPDisplayName: userAccountControl, OperationType: '%%14674', AttributeValue: [524800, 528384, 590336, 16777728, 16781312, 16843264]}
   - Command|re: ' -trusted(fordelegation|toauthfordelegation)[ :](\$true|1)'
+  - {Tool: [set-adcomputer, set-aduser, set-adobject], Arguments: [-add, -replace], Command|contains: msds-allowedtodelegateto, EventID: [1, 4688,
+      800, 4103]}
   condition: enabled
 ---
 name: windows-resource-delegation
@@ -211,7 +216,9 @@ proves: none
 tags: [attack.t1098, attack.t1556]
 logsource: {product: windows, category: activity}
 detection:
-  attached: {EventID: 5136, AttributeLDAPDisplayName: [msDS-KeyCredentialLink, altSecurityIdentities], OperationType: '%%14674'}
+  attached:
+  - {EventID: 5136, AttributeLDAPDisplayName: [msDS-KeyCredentialLink, altSecurityIdentities], OperationType: '%%14674'}
+  - {EventID: 4662, AccessMask: '0x20', Properties|contains: 5b47d60f-6090-40b2-9f37-2a4de88f3063}
   # Computers, AD FS and directory synchronisation write the keys of Windows Hello.
   enrolment: [{SubjectUserName|endswith: $}, {SubjectUserName|re: '^MSOL_[0-9a-f]{12}$'}]
   command:
@@ -252,6 +259,7 @@ detection:
   - {Tool: [dsmod, dsadd], Arguments: -reversiblepwd=yes}
   - {Tool: [set-aduser, set-adobject], Command|re: '-kerberosencryptiontype (des|rc4)( |$)|useraccountcontrol ?= ?(4194304|4194816|4260352)'}
   - {Tool: wmic, Arguments|all: [useraccount, set, passwordrequired=false]}
+  - {EventID: 5136, AttributeLDAPDisplayName: userAccountControl, AttributeValue: [640, 66176, 2097664, 2163200], OperationType: '%%14674'}
   # Setup lets the accounts that it makes do without a password.
   setup: {SubjectUserSid: S-1-5-18, UserAccountControl|contains: '%%2082'}
   encryption: {UserAccountControl|contains: ['%%2091', '%%2095', '%%2096']}
@@ -268,7 +276,10 @@ routine: setting
 tags: [attack.t1098, attack.t1558.003]
 logsource: {product: windows, category: activity}
 detection:
-  added: {EventID: 5136, ObjectClass: user, AttributeLDAPDisplayName: servicePrincipalName, OperationType: '%%14674'}
+  added:
+  - {EventID: 5136, ObjectClass: user, AttributeLDAPDisplayName: servicePrincipalName, OperationType: '%%14674'}
+  - {EventID: 4662, AccessMask: '0x20', ObjectType|contains: bf967aba-0de6-11d0-a285-00aa003049e2,
+      Properties|contains: f3a64788-5306-11d1-a9c5-0000f80367c1}
   machine: {SubjectUserName|endswith: $}
   command:
   - {Tool: setspn, Arguments: [-a, -s]}
@@ -285,7 +296,9 @@ proves: none
 tags: [attack.t1136.002]
 logsource: {product: windows, category: activity}
 detection:
-  made: {EventID: 4741, PrivilegeList|contains: SeMachineAccountPrivilege, DnsHostName: '-'}
+  made:
+  - {EventID: 4741, PrivilegeList|contains: SeMachineAccountPrivilege, DnsHostName: '-'}
+  - {EventID: 4741, SubjectUserName|endswith: $, PrivilegeList|contains: SeMachineAccountPrivilege}
   command: {Command|contains: [new-machineaccount -, addcomputer.py, ' /action:add /computer:']}
   condition: made or command
 ---
@@ -350,7 +363,9 @@ routine: script
 tags: [attack.t1484.002]
 logsource: {product: windows, category: activity}
 detection:
-  changed: {EventID: [4706, 4716, 4865], Channel: Security}
+  changed:
+  - {EventID: [4706, 4716, 4865], Channel: Security}
+  - {EventID: 5137, ObjectClass: trustedDomain}
   password_rotation: {SubjectUserSid: S-1-5-7}
   command: {Command|re: 'netdom trust .{0,200}/(add|quarantine:no|enablesidhistory:yes|enabletgtdelegation:yes)'}
   condition: (changed and not password_rotation) or command
@@ -391,7 +406,9 @@ detection:
       'CN={6AC1786C-016F-11D2-945F-00C04FB984F9}']}
   file: {Path|re: '\\sysvol\\.*\\policies\\.*\\(scheduledtasks\.xml|services\.xml|(ps)?scripts\.ini)$'}
   replication: {Program: [dfsrs, ntfrs, svchost], ProgramFolder: protected}
-  command: {Command|contains: [new-gpoimmediatetask, sharpgpoabuse, ' --addcomputertask', ' --addcomputerscript', ' --addusertask']}
+  command:
+  - {Command|contains: [new-gpoimmediatetask, sharpgpoabuse, ' --addcomputertask', ' --addcomputerscript', ' --addusertask']}
+  - {Tool: [set-gpregistryvalue, set-gpprefregistryvalue], Arguments|contains: [\currentversion\run, \image file execution options]}
   condition: extension or default_policy or (file and not replication) or command
 ---
 name: windows-managed-password-read
@@ -403,9 +420,9 @@ advice: Ask the account's owner. If it was not their doing, disable the account 
 advice_zh: 向账号使用人核实。如非本人操作，停用该账号，并轮换相关口令。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1555, attack.t1552]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   read:
   - Command|contains: [ms-mcs-admpwd, mslaps-password]
@@ -413,7 +430,9 @@ detection:
   - Command|contains: ['ms-mcs-admpwd=\*', 'get-admpwdpassword -computername \*', get-lapspasswords, get-lapscomputers, gmsapasswordreader, goldengmsa,
       convertfrom-admanagedpasswordblob $, ' -properties msds-managedpassword']
   - {Tool: [get-adcomputer, get-adobject, dsquery], Arguments|contains: ms-mcs-admpwd, CommandSource: process}
-  condition: read
+  root_key: {EventID: 4662, ObjectType|contains: [aa02fd41-17e0-4f18-8687-b2239649736b, msKds-ProvRootKey], SubjectUserSid|startswith: S-1-5-21-}
+  machine: {SubjectUserName|endswith: $}
+  condition: read or (root_key and not machine)
 ---
 name: windows-dns-plugin
 title: The DNS server was given a plug-in

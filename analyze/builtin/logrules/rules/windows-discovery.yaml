@@ -67,7 +67,7 @@ description: The query lists service accounts, administrators, or accounts with 
 description_zh: 查询列出了服务账号、管理员，或配置了委派、不要求预身份验证的账号，通常是 Kerberos 攻击的前奏。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1087.002, attack.t1558.003]
 logsource: {product: windows, category: activity}
 detection:
@@ -81,6 +81,7 @@ detection:
   - Command|re: ' -filter .{0,60}\b(serviceprincipalnames? -(ne|like)|(doesnotrequirepreauth|trustedfordelegation|trustedtoauthfordelegation|admincount) -eq)'
   - Command|re: 'useraccountcontrol -band (4194304|524288|16777216)|\$_\.(doesnotrequirepreauth|trustedfordelegation)'
   - {Tool: get-aduser, Arguments|all: ['-filter=\*', -properties=serviceprincipalname]}
+  - {Command|re: 'get-aduser -filter \*.{0,80}where-object \{ ?\$_\.serviceprincipalnames?\b'}
   condition: filter or command
 ---
 name: windows-directory-exported
@@ -211,6 +212,9 @@ detection:
   - {Tool: reg, Arguments: query, Arguments|contains: [\windows defender\exclusions, \services\sysmon]}
   - {Tools: [get-process, get-service], SearchPattern|contains: sysmon}
   - {Tool: wmic, Arguments: antivirusproduct, ParentKind: [shell, script_host]}
+  - {Tool: tasklist, Arguments: rdpcorets.dll}
+  - {Tool: get-process, Arguments: lsass, CommandSource: process}
+  - {Tool: wmic, Arguments|all: [process, get], Command|re: 'name ?= ?lsass\b'}
   file: {Tool: [findstr, find, select-string], Arguments|re: '\.[a-z*]{1,4}$'}
   agent: [{Origin: [installer, management, scheduler]}, {ParentFolder: installed}]
   condition: asked and not file and not agent
@@ -357,7 +361,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1087.002, attack.t1069.002, attack.t1018]
 logsource: {product: windows, category: command}
 detection:
@@ -374,7 +378,7 @@ detection:
 name: windows-base-listing-command
 title: A command lists accounts, groups, shares or sessions
 level: informational
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
   listed:
   - Program: net
@@ -388,7 +392,12 @@ detection:
   agent: {ParentImage|contains: ':\Program Files'}
   system: {User|endswith: \SYSTEM}
   scripted: {fengsui.process.run_by: site_script}
-  condition: listed and not (agent and system) and not scripted
+  started: {Activity: process_creation}
+  # A block of code counts once, however many of these it calls.
+  cmdlet: {EventID: 4104, Execution: scripted, MessageTotal: [1, null], Tool: [get-localuser, get-localgroup, get-localgroupmember, get-smbshare,
+      get-smbsession, get-addefaultdomainpasswordpolicy, get-addomain, get-adforest, get-adtrust, get-addomaincontroller],
+      winlog.event_data.Path: null}
+  condition: ((started and listed) or cmdlet) and not (agent and system) and not scripted
 ---
 name: windows-account-survey
 title: Accounts, groups and shares were listed one after another
@@ -691,11 +700,15 @@ description_zh: 位于公共、临时或下载目录的程序，或常被注入�
 level: medium
 proves: none
 tags: [attack.t1087.002, attack.t1018]
-logsource: {product: windows, category: network_connection}
+logsource: {product: windows, category: activity}
 detection:
-  connected: {Initiated: 'true', Protocol: tcp, DestinationPort: [389, 636, 3268, 3269, 9389]}
+  connected: {EventID: 3, Initiated: 'true', Protocol: tcp, DestinationPort: [389, 636, 3268, 3269, 9389]}
   stray: {Image|contains: [\Users\Public\, \Temp\, \Downloads\, \Desktop\, \PerfLogs\, \Windows\Tasks\, \regsvr32.exe, \msbuild.exe, \notepad.exe, \werfault.exe]}
-  condition: connected and stray
+  filtered: {EventID: 5156, DestPort: [389, 636, 3268, 3269, 9389], Application|contains: [\users\public\, \temp\, \downloads\, \desktop\, \perflogs\,
+      \windows\tasks\]}
+  located: {EventID: 22, QueryName|startswith: _ldap._tcp.}
+  cached: {Activity: file_write, Path|contains: \windows\schcache\, Path|endswith: .sch}
+  condition: ((connected or located or cached) and stray) or filtered
 ---
 name: windows-escalation-survey
 title: A command searched for a way to gain higher rights
@@ -729,14 +742,16 @@ advice_zh: 对照服务器的访问日志和变更记录核查该时间点。如
 level: medium
 proves: intrusion victim:suspicious
 tags: [attack.t1033, attack.t1087, attack.t1082]
-logsource: {product: windows, category: process_creation}
+logsource: {product: windows, category: activity}
 detection:
   account: {User|contains: ['IIS APPPOOL\', 'NT SERVICE\', \NETWORK SERVICE, \LOCAL SERVICE, \IUSR]}
   asked:
   - Program: [whoami, quser, qwinsta, dsquery]
   - Command|startswith: [net user, net localgroup, net group, net view]
+  - {Tool: [whoami, quser, qwinsta, dsquery]}
   agent: {ParentImage|contains: ':\Program Files'}
-  condition: account and asked and not agent
+  started: [{Activity: process_creation}, {CommandSource: process}]
+  condition: started and account and asked and not agent
 ---
 name: windows-discovery-saved
 title: The output of a discovery command was saved in a shared folder
@@ -750,11 +765,16 @@ proves: none
 tags: [attack.t1033, attack.t1087, attack.t1074.001]
 logsource: {product: windows, category: command}
 detection:
-  asked: [{Tool: [whoami, nltest, quser]}, {Tool: net, Arguments: [user, group, localgroup, view]}]
+  asked:
+  - {Tool: [whoami, nltest, quser]}
+  - {Tool: net, Arguments: [user, group, localgroup, view]}
+  - {Tool: [get-aduser, get-adcomputer, get-adgroup, get-adgroupmember], CommandSource: process}
   saved: {OutputFolder: [shared, windows_temp]}
   agent: {ParentImage|contains: ':\Program Files', User|endswith: \SYSTEM}
   loose: {Output|re: '\\programdata\\[^\\]+$'}
-  condition: asked and (saved or loose) and not agent
+  staged: [{Tool: [systeminfo, tasklist, netstat, ipconfig, arp, dsquery], OutputFolder: shared}, {Tools: [get-aduser, get-adcomputer, get-adgroup,
+      get-adgroupmember], Tool: [export-csv, out-file], ArgumentFolder: [shared, windows_temp], CommandSource: process}]
+  condition: ((asked and (saved or loose)) or staged) and not agent
 ---
 name: windows-other-host-queried
 title: WMI was used to look into another machine

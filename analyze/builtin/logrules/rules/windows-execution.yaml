@@ -21,6 +21,7 @@ detection:
   - {Program: msiexec, Command|contains: ['http:', 'https:']}
   - {Program: rundll32, Command|re: '^rundll32 (\.\.\\|\\\\)|dllregisterserver|,#\d'}
   - {Program: control, Command|contains: ['../', '..\', .inf]}
+  - {Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, msiexec, net]}
   dropped: {ProgramFolder: [user_temp, windows_temp, shared, program_data]}
   equation_editor: {ParentProgram: eqnedt32}
   own:
@@ -73,8 +74,10 @@ logsource: {product: windows, category: process_creation}
 detection:
   mail: {ParentKind: mail}
   other: {ParentKind: [browser, chat]}
-  script: {Program: [powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, hh, msdt, whoami, msbuild, installutil, cmstp, forfiles,
-      scriptrunner]}
+  script:
+  - {Program: [powershell, pwsh, wscript, cscript, mshta, certutil, bitsadmin, hh, msdt, whoami, msbuild, installutil, cmstp, forfiles,
+        scriptrunner]}
+  - {Program: [regsvr32, wmic, schtasks], ParentKind: mail}
   shell: {Program: cmd}
   internet_explorer: {ParentProgram: iexplore}
   own: {Command|contains: [\program files, get-appxpackage, get-ciminstance, get-wmiobject, ' -skip true -path ']}
@@ -137,9 +140,9 @@ logsource: {product: windows, category: process_creation}
 detection:
   host: {ParentKind: script_host}
   payload:
-  - {Program: [powershell, pwsh], Command|contains: [' -enc', ' -e ', ' -ec ', frombase64string, net.webclient, invoke-expression]}
-  - {Program: [rundll32, regsvr32], Command|contains: [\appdata\, \users\public\, \programdata\, \temp\]}
-  - {Program: [powershell, pwsh], Command|contains: ['$env:temp', '$env:appdata', '$env:public', \users\public\]}
+  - {Tools: powershell, Command|contains: [' -enc', ' -e ', ' -ec ', frombase64string, net.webclient, invoke-expression]}
+  - {Tools: [rundll32, regsvr32], Command|contains: [\appdata\, \users\public\, \programdata\, \temp\]}
+  - {Tools: powershell, Command|contains: ['$env:temp', '$env:appdata', '$env:public', \users\public\]}
   - Program: [mshta, certutil, bitsadmin, msbuild, installutil]
   - Image|contains: [\AppData\Local\Temp\, \Users\Public\]
   - {ParentProgram: mshta, ProgramFolder: system, ParentCommandLine|contains: ['javascript:', 'vbscript:execute']}
@@ -217,6 +220,8 @@ detection:
   - {Tool: wmic, Arguments|all: [process, call, create]}
   - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [win32_process, create]}
   - Command|re: 'win32_process\)?\.create\('
+  - {Tool: wmic, Arguments|all: [service, call, create]}
+  - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [win32_service, create], Command|re: 'pathname ?= ?(cmd|powershell|\S*\\users\\)'}
   installed: {Command|re: 'wmic product call install .{0,80}(https?:|\\users\\public\\|\\temp\\)'}
   remote: {Arguments: [-node, -computername]}
   condition: (created or installed) and not remote
@@ -231,7 +236,7 @@ proves: none
 tags: [attack.t1027.010, attack.t1059.003]
 logsource: {product: windows, category: process_creation}
 detection:
-  shell: {Program: [cmd, powershell]}
+  shell: {Tools: [cmd, powershell]}
   disguise:
   - {Disguises: caret, CommandLine|re|i: '([a-z]\^+[a-z].{0,8}){3}'}
   - {Disguises: variables, CommandLine|re|i: '(%[a-z]+:~ *-?\d+, *1%.{0,4}){2}'}
@@ -297,6 +302,8 @@ detection:
   - {Activity: file_write, Path|endswith: [.js, .jse, .wsf, .com, .pif, .cmd, .iso],
       Path|re: '\\(downloads|desktop|temp)\\[^\\]+\.(docx?|xlsx?|pdf|rtf|jpg) *\.[a-z]+$'}
   - {Activity: file_write, Path|endswith: .lnk, Path|re: '\.(docx?|xlsx?|pdf|jpg|txt)\.lnk$', Program: [powershell, cmd, wscript, winrar, 7zg, 7zfm]}
+  - {EventID: 15, TargetFilename|contains: ['.exe:', '.dll:', '.ps1:', '.bat:', '.vbs:', '.js:'], Contents|contains: [//pastebin.com/, //transfer.sh/,
+      .discordapp.com/attachments/, .trycloudflare.com/, .ngrok, .catbox.moe/]}
   condition: (marked and code) or double
 ---
 name: windows-archive-starts-script
@@ -312,7 +319,7 @@ detection:
   started:
   - ParentProgram: [winrar, 7zfm, 7zg, 360zip, haozip, bandizip, kuaizip]
     Program: [wscript, cscript, mshta, powershell, pwsh, regsvr32, certutil, bitsadmin, msbuild]
-  - {ParentProgram: [winrar, 7zfm], Program: cmd, CommandLine|re|i: '\.\w{3,4} +\.(cmd|bat)\b'}
+  - {ParentProgram: [winrar, 7zfm], Tools: cmd, CommandLine|re|i: '\.\w{3,4} +\.(cmd|bat)\b'}
   condition: started
 ---
 name: windows-shortcut-runs-command
@@ -326,19 +333,19 @@ proves: none
 tags: [attack.t1204.002, attack.t1027.012]
 logsource: {product: windows, category: process_creation}
 detection:
-  opened: {ParentProgram: explorer, Program: [cmd, powershell, rundll32, regsvr32, conhost]}
+  opened: {ParentProgram: explorer, Program: [cmd, powershell, rundll32, regsvr32, conhost, pwsh, wmic, forfiles, psexec, runas]}
   hidden:
   - CommandLine|contains: '                                        '
   - {Command|contains: .lnk, Command|re: '\b(findstr|type|certutil)\b[^|&]{0,80}\.lnk ?[>|]|\*\.lnk.{0,120}\.length'}
-  - Command|re: '^(rundll32|regsvr32 /s) [d-z]:\\[^\\]+( ?,|$)'
+  - Command|re: '\b(rundll32|regsvr32 /s)( -argumentlist)? [d-z]:\\[^\\]+( ?,|$)'
   - {Arguments|re: '^-windowstyle=(1|h)', Command|re: 'https?://|\b(iex|invoke-expression)\b'}
   condition: opened and hidden
 ---
 name: windows-program-from-webdav
-title: A program was run from a WebDAV folder
-title_zh: 程序从 WebDAV 目录被运行
-description: The program lies on a web server and never touches the disk. Links and shortcuts in phishing mails start programs this way.
-description_zh: 该程序位于 Web 服务器上，不落本地磁盘；钓鱼邮件中的链接和快捷方式常以此启动程序。
+title: A program was run from a WebDAV folder or a share on the internet
+title_zh: 程序从 WebDAV 目录或互联网共享被运行
+description: The program lies on another server and never touches the disk. Links and shortcuts in phishing mails start programs this way.
+description_zh: 该程序位于其他服务器上，不落本地磁盘；钓鱼邮件中的链接和快捷方式常以此启动程序。
 level: medium
 proves: none
 tags: [attack.t1204.002, attack.t1105]
@@ -347,7 +354,9 @@ detection:
   program: {Image|contains: &marks [\DavWWWRoot\, '@SSL\', '@80\', '@443\', '@8080\']}
   script: {Tools: [cmd, powershell, msiexec, regsvr32, mshta], Command|contains: *marks}
   mapped: {Command|contains: 'net use '}
-  condition: program or (script and not mapped)
+  share: {Tools: [msiexec, wscript, cscript, regsvr32, mshta], Command|re: ' \\\\\d+\.\d+\.\d+\.\d+\\'}
+  inside: {Command|re: ' \\\\(2|10|59|127|192\.168|172\.(1[6-9]|2\d|3[01]))\.'}
+  condition: program or (script and not mapped) or (share and not inside)
 ---
 name: windows-office-loads-stray-library
 title: An office program loaded an unsigned library from a temporary or download folder
@@ -384,12 +393,14 @@ detection:
       desktopimgdownldr, imewdbld, regasm, regsvcs, installutil, scrcons, onenote]
     PathFolder: [app_data, user_temp, windows_temp, shared]
   - {Program: [powershell, pwsh, cmd, rundll32, regsvr32, notepad], EventID: [11, 4663], Path|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+$'}
+  - {ProgramFolder: [shared, received, desktop, downloads, windows_temp], Path|re: '\\(appdata\\(roaming|local)|programdata)\\[^\\]+$'}
   shell:
   - {Program: [cmd, powershell, pwsh, rundll32, regsvr32, curl, xcopy, expand, bitsadmin, wscript, cscript, mshta], PathFolder: shared}
   - {ProgramFolder: writable, Path|contains: [':\perflogs\', ':\windows\tasks\', ':\windows\tracing\', \spool\drivers\color\]}
   - {Path|re: '\\\$recycle\.bin\\[^\\$]+$'}
   - {ProgramFolder: writable, Path|re: ':\\users\\public\\[^\\]+$'}
   - {Program: [wsmprovhost, wmiprvse, winrshost], PathFolder: shared}
+  - {Program: mstsc, PathFolder: shared}
   desktop: {Path|contains: \users\public\desktop\}
   code: {Path|endswith: [.bat, .cmd, .ps1, .vbs, .js, .hta]}
   condition: ((program and (script or shell)) or (code and shell)) and not desktop
@@ -455,6 +466,7 @@ detection:
   - {Arguments: [blockedr, -dc-ip]}
   - {Arguments|all: [-group=all, -full]}
   - {Tool: kdu, Arguments: [-dse, -map, -prv, -pse, -dmp]}
+  - {Activity: process_creation, Program|re: '^(cve[-_]20\d\d[-_]\d{4,5}|ms1\d[-_]\d{3})([-_.]?(x64|x86|exp|exploit|poc))*$'}
   function:
   - Tool: [invoke-sharp?ound*, invoke-sharpup, invoke-sharpweb, invoke-sharpview, invoke-seatbelt, invoke-certify, 'invoke-*katz', 'invoke-*potato',
       'invoke-*passwordspray*', 'invoke-*uacbypass*', 'invoke-poshrat*', invoke-wscriptbypassuac, invoke-zerologon, invoke-lazagne,
@@ -477,6 +489,9 @@ detection:
       out-encodedcommand, out-compresseddll, 'out-obfuscated*', out-dnstxt, start-webcamrecorder,
       start-captureserver, 'export-aadint*', 'invoke-aadint*', 'new-aadint*']
   - Command|contains: ['[rubeus.program]::', '[seatbelt.program]::', '[sharphound.program]::', '[sharpup.program]::', '[certify.program]::']
+  - {Tool: [add-domainobjectacl, set-domainobjectowner, add-domaingroupmember, get-timedscreenshot, find-domainobjectpropertyoutlier,
+      get-domainmanagedsecuritygroup, 'get-domaingpo*mapping', get-wmiregcachedrdpconnection, get-netcomputersitename, invoke-userfieldsearch,
+      'invoke-sqlauditpriv*', invoke-sqldumpinfo, 'invoke-*shellcode*']}
   script:
   - {Tool: [import-module, powershell, invoke-webrequest, curl],
       Arguments|re: &scripts '(^|[\\/])(powerview|powerup(sql)?|powersploit|powermad|powercat|nishang|sharphound|privesccheck|mailsniper|winpwn|inveigh)\.ps[dm]?1$'}
@@ -499,7 +514,10 @@ detection:
   - {Provider_Name: NETLOGON, EventID: [5723, 5805], Data: *clients}
   - {EventID: 4703, ProcessName|endswith: [\rubeus.exe, \kekeo.exe, \tokenvator.exe, \incognito.exe, potato.exe]}
   - {EventID: 4741, TargetUserName|startswith: SAMTHEADMIN-}
-  service: {Service: [krbscm, sliver, btobto, metsvc, uacbypassedservice]}
+  service:
+  - {Service: [krbscm, sliver, btobto, metsvc, uacbypassedservice]}
+  - {Provider_Name: Service Control Manager, EventID: [7000, 7036], param1: [btobto, krbscm, metsvc, 'mimikatz*', mimidrv, wceservice, 'pwdump*',
+      gsecdump, cachedump]}
   # These events name a program, but yield no activity.
   seen:
   - {EventID: [3, 7, 8, 17, 18, 22], Image|endswith: &files [\mimikatz.exe, \rubeus.exe, \kekeo.exe, \lazagne.exe, \sharphound.exe,
@@ -509,6 +527,15 @@ detection:
   - {EventID: 5156, Application|endswith: *files}
   - {EventID: [23, 26], TargetFilename|endswith: *files}
   - {EventID: 7, OriginalFileName: [mimilib.dll, mimispool.dll, powerkatz.dll]}
+  - {EventID: [8, 10], SourceImage|endswith: *files}
+  - {EventID: [1, 4688], ParentImage|endswith: *files}
+  - {EventID: [4656, 4663], ObjectName|endswith: *files}
+  - {EventID: 5145, RelativeTargetName|endswith: *files}
+  - {Channel|contains: TaskScheduler, ActionName|endswith: *files}
+  - {Provider_Name: Application Error, Data|endswith: *files}
+  - {Provider_Name: Microsoft-Windows-Program-Compatibility-Assistant, ExePath|endswith: *files}
+  - {Key|contains: [\bam\, \compatibility assistant\store\], Key|endswith: *files}
+  - {EventID: 4104, winlog.event_data.Path|re|i: *scripts}
   # Administrators give their own functions these names too, in script files.
   typed: {Tool: [get-foresttrust, get-unquotedservice, set-domainuserpassword, set-domainobject, mount-volumeshadowcopy, copy-vss],
       winlog.event_data.Path: null}

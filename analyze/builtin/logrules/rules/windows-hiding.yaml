@@ -136,7 +136,11 @@ detection:
   - ParentProgram: [lsass, winlogon, csrss, wininit, smss, lsm, dns, dwm, logonui, searchindexer, searchprotocolhost, audiodg, fontdrvhost, calc,
       notepad, wermgr, sethc, utilman, magnify, narrator, displayswitch, mobsync, ctfmon]
   - {ParentProgram: svchost, ParentCommandLine|contains: [termservice, termsvcs, ' -k rpcss']}
-  shell: {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, regsvr32, whoami, net, certutil, bitsadmin]}
+  - {ParentProgram: [werfault, taskhostw, sdiagnhost, runtimebroker, sihost, gpupdate], Tools: [whoami, quser]}
+  shell:
+  - {Program: [cmd, powershell, pwsh, wscript, cscript, mshta, regsvr32, whoami, net, certutil, bitsadmin]}
+  - {Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, msiexec, net]}
+  - {Program: rundll32, ParentProgram: [lsass, dns, csrss, smss]}
   bare: {Command: rundll32}
   routine: {Command|contains: [\setup\scripts\, \netlogon\, \sysvol\, \program files]}
   chained: {Command|re: '[&|;]|https?:| -enc'}
@@ -211,6 +215,7 @@ detection:
   - Command|re: '\.last(write|access)time(utc)? ?= ?(\d+[/-]\d|\(get-item |\[datetime\])'
   - Command|re: '::setlast(write|access)time(utc)?\([^,]+, ?\d+[/-]\d'
   - {Command|contains: .last, Command|re: '\.last(write|access)time(utc)? ?= ?\(?get-date (-date )?\d'}
+  - {Tool: set-itemproperty, Arguments: [lastwritetime, lastaccesstime, creationtime], Arguments|re: '^\d+[/-]\d+[/-]\d'}
   changed:
     Provider_Name: Microsoft-Windows-Sysmon
     EventID: 2
@@ -268,7 +273,7 @@ description: Explorer does not show such a file even when it shows hidden files.
 description_zh: 即使开启了“显示隐藏的文件”也看不到这类文件，蠕虫和挖矿木马常以此隐藏自身。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1564.001]
 logsource: {product: windows, category: command}
 detection:
@@ -278,8 +283,10 @@ detection:
   - {Tool: attrib, Arguments: +h, ArgumentFolder: [app_data, program_data]}
   code: [{Arguments|re: '\.(exe|dll|bat|vbs|ps1|aspx?|php|jsp)$'}, {ArgumentFolder: [shared, windows_temp, user_temp]},
       {Arguments|contains: \windows\fonts\}]
-  by_script: {Command|contains: .attributes,
-      Command|re: '\.(exe|dll|bat|vbs|ps1)\b.{0,20}\.attributes ?\+?= ?\S*hidden|\\users\\public\\.{0,60}\.attributes ?\+?= ?\S*hidden'}
+  by_script:
+  - {Command|contains: .attributes,
+        Command|re: '\.(exe|dll|bat|vbs|ps1)\b.{0,20}\.attributes ?\+?= ?\S*hidden|\\users\\public\\.{0,60}\.attributes ?\+?= ?\S*hidden'}
+  - {Tool: set-itemproperty, Arguments|all: [attributes, '*hidden*'], Arguments|endswith: [.exe, .dll, .bat, .vbs, .ps1]}
   condition: (hidden and code) or by_script
 ---
 name: windows-system-file-taken-over
@@ -305,6 +312,8 @@ detection:
   - {Arguments|re: '^-deny=(system|administrators|\*s-1-5-(18|32-544)):'}
   - Arguments|re: '\\system32\\drivers\\[^\\]+\.sys$'
   - {Arguments|re: '^-(deny|d)=(everyone|\*s-1-1-0|system)\b', ArgumentFolder: [shared, app_data, program_data, installed]}
+  - {Arguments|re: '\\system32\\config\\?$', Arguments: [-grant, -g, -f]}
+  - {Arguments: ['?:', '?:\', '?:\\\*'], Arguments|all: [-t], Arguments|re: '^(everyone|\*s-1-1-0):\S*f'}
   condition: tool and file
 ---
 name: windows-system-program-loads-stray-library
@@ -368,8 +377,8 @@ detection:
   condition: written and not image
 ---
 name: windows-system-folder-library-planted
-title: A script host wrote a program or a library into the system folder
-title_zh: 脚本宿主向系统目录写入了程序或程序库
+title: A script host or a stray program wrote a program or a library into the system folder
+title_zh: 脚本宿主或可疑程序向系统目录写入了程序或程序库
 description: Services load libraries from this folder as SYSTEM. Updates and installers write there, but scripts seldom do.
 description_zh: 服务会以 SYSTEM 身份从该目录加载程序库；更新和安装程序会写入此处，脚本则很少如此。
 level: medium
@@ -383,6 +392,7 @@ detection:
     Path|contains: [':\windows\system32\', ':\windows\syswow64\']
     Path|endswith: [.dll, .exe, .sys, .scr, .cpl]
   - {Program: [cmd, xcopy, curl, bitsadmin, esentutl], Path|re: ':\\windows\\(system32|syswow64)\\(wbem\\|spool\\prtprocs\\\w+\\)?[^\\]+\.dll$'}
+  - {ProgramFolder: [shared, received], Path|contains: [':\windows\system32\', ':\windows\syswow64\'], Path|endswith: [.dll, .exe, .sys]}
   module: {Path|contains: [\windowspowershell\, \config\systemprofile\, \driverstore\]}
   condition: written and not module
 ---
@@ -400,9 +410,10 @@ detection:
   renamed:
     OriginalProgram: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexp, ntdsutil, esentutl, nltest, dsquery, csvde, ldifde, sc, curl,
       autoit3, autohotkey, megasync, mavinject, mavinject32, mavinject64, createdump, pingcastle, client32, winword, excel, browsercore, vmnat,
-      jusched, finger, hh, regsvcs, forfiles, taskkill, pwsh]
+      jusched, finger, hh, regsvcs, forfiles, taskkill, anydesk, netscan, psloglist, psservice, pskill, pssuspend, accesschk, gpg, bcdedit, cmdkey,
+      icacls, takeown, odbcconf, wuauclt, pwsh]
     Disguises: renamed
-  own_name: {Program|startswith: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexplorer]}
+  own_name: {Program|startswith: [procdump, psexec, paexec, sdelete, plink, rclone, nircmd, adexplorer, anydesk, netscan]}
   installed: {Image|contains: ':\Program Files'}
   condition: renamed and not own_name and not installed
 ---
@@ -417,7 +428,8 @@ proves: none
 tags: [attack.t1036.003]
 logsource: {product: windows, category: registry_write}
 detection:
-  accepted: {Key|re: '\\sysinternals\\(ps[a-z]+|procdump|sdelete|active directory explorer)\\eulaaccepted$', ProgramFolder: writable}
+  accepted: {Key|re: '\\sysinternals\\(ps[a-z]+|procdump|sdelete|active directory explorer)\\eulaaccepted$', ProgramFolder: [writable, null],
+      EventID: [13, 4657]}
   own_name: {Program|startswith: [ps, procdump, sdelete, adexplorer]}
   condition: accepted and not own_name
 ---
@@ -447,11 +459,13 @@ advice: Ask the user where the file came from, and keep it for analysis. If it h
 advice_zh: 向用户了解文件来源并留存文件以供分析。如文件已运行，隔离主机，并排查其他接收者。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1553.005]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   removed:
   - Command|re: '\b(remove-item|clear-content|set-content|ri|rm|del) [^|;]{0,160}(-stream |:)zone\.identifier'
   - Command|re: 'mount-diskimage [^|;]{0,80}(\\users\\public\\|\\appdata\\|env:te?mp)'
+  - {EventID: [23, 26], TargetFilename|endswith: ['.exe:Zone.Identifier', '.js:Zone.Identifier', '.vbs:Zone.Identifier'],
+      Image|contains: [\Users\Public\, \AppData\Roaming\, \wscript.exe, \mshta.exe, \rundll32.exe]}
   condition: removed

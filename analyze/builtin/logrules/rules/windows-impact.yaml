@@ -44,7 +44,7 @@ detection:
   - {Tool: schtasks, Arguments|all: ['*\systemrestore\sr', -disable]}
   - {Tool: [sc, set-service], Arguments: [vss, wbengine, sdrsvc], Arguments|re: '^(delete|disabled)$'}
   - {Tool: wmic, Arguments|all: [service, changestartmode], Command|re: '\b(vss|wbengine|sdrsvc)\b'}
-  - {Tool: del, Arguments: -s, Arguments|endswith: ['\*.vhd', '\*.bkf', '\*.vbk']}
+  - {Tool: del, Arguments: -s, Arguments|endswith: ['\*.vhd', '\*.bkf', '\*.vbk', '\*.wbcat']}
   - {Key|endswith: [\systemrestore\disablesr, \systemrestore\disableconfig], Value: '1'}
   - {Channel: Application, Provider_Name: Microsoft-Windows-Backup, EventID: 524}
   - {Tool: bcdedit, Arguments: [-delete, -import]}
@@ -53,6 +53,7 @@ detection:
   - {Tool: [remove-wbbackupset, remove-wbcatalog]}
   - {Tool: [wmic, invoke-cimmethod, invoke-wmimethod], Arguments|all: [systemrestore, disable]}
   - {Tool: schtasks, Arguments|all: ['*\systemrestore\sr', -delete]}
+  - {Provider_Name: Service Control Manager, EventID: 7040, param4: [VSS, wbengine, SDRSVC, swprv], param3: [disabled, 已禁用, 禁用]}
   routine:
   - Arguments: [-oldest, -deleteoldest, -keepversions, -maxsize=unbounded]
   - ProgramPath|endswith: ':\windows\system32\svchost.exe'

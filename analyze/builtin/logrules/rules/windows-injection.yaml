@@ -61,6 +61,8 @@ detection:
     TargetProgram: [winlogon, services, wininit, csrss, smss, svchost, spoolsv, explorer, dllhost, taskhost, taskhostw, runtimebroker]
   - {Access: duplicate, TargetProgram: winlogon}
   - {Access: [write, thread, all], TargetProgram: [sysmon, sysmon64, msmpeng, mssense], ProgramFolder: writable}
+  - {TargetProgram: [msmpeng, mssense, sysmon, sysmon64, 360tray, zhudongfangyu, hipsdaemon], GrantedAccess: ['0x1', '0x800', '0x1001', '0x1800']}
+  - {TargetProgram: [notepad, calc, werfault, wermgr, rundll32, regasm], GrantedAccess: ['0x43a', '0x143a', '0x147a', '0x102a', '0x2a']}
   source:
   - Program: [powershell, wscript, cscript, mshta, rundll32, regsvr32, msbuild, installutil, winword, excel]
   - ProgramPath|contains: [\users\public\, \desktop\, \windows\tasks\, \perflogs\]
@@ -94,7 +96,7 @@ logsource: {product: windows, category: process_creation}
 detection:
   empty:
     Command: [rundll32, dllhost, werfault, svchost, regsvr32, regasm, regsvcs, installutil, searchprotocolhost, aspnet_compiler, addinprocess32]
-    CommandLine|endswith: [.exe, '.exe"', '.exe ', '.exe" ']
+    CommandLine|re|i: '(\.exe|^"?[\w:\\.]+)"?\s*$'
   typed: {ParentProgram: [cmd, explorer], Program: [regsvr32, regasm, installutil]}
   browser_setup: {ParentProgram: [setup, msedge, chrome], Program: rundll32}
   defender: {ParentProgram: msmpeng, ParentFolder: installed, Program: svchost}

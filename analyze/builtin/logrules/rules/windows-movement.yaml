@@ -34,7 +34,12 @@ detection:
   - Command|re: '(^| |\\(v1\.0|7|system32|syswow64)\\)(powershell|pwsh|mshta)( |$)'
   - Command|re: '(^|\\)cmd$'
   - Command|contains: ['\\\\.\pipe\', \admin$\]
-  condition: command
+  # Administrators start business software this way. The rule windows-autostart-unusual reports it.
+  start_script:
+    fengsui.inventory.kind: service
+    FinalFolder: [installed, null]
+    Command|re: '^(\S*\\)?cmd /[ck] (start )?[a-z]:\\[^&|<>:]+\\[^&|<>:]+\.(bat|cmd)$'
+  condition: command and not start_script
 ---
 name: windows-psexec
 title: The machine was controlled with PsExec
@@ -96,6 +101,7 @@ detection:
   - {EventID: 7045, ImagePath|re: &random '^%(systemroot|SYSTEMROOT)%\\[A-Za-z]{8}\.exe$'}
   - {EventID: 4697, ServiceFileName|re: *random}
   - {Service|exists: true, Command|re: '^\\\\[\w.-]{2,}\\'}
+  - {EventID: 13, Key|endswith: \imagepath, Value|re: '^%systemroot%\\[a-z]{8}\.exe$', Key|re: '\\services\\[a-z]{4}\\'}
   psexec: {Service: [psexesvc, psexec]}
   condition: installed and not psexec
 ---
@@ -208,13 +214,16 @@ routine: script
 tags: [attack.t1021.002]
 logsource: {product: windows, category: activity}
 detection:
-  added: {EventID: 5142, ShareLocalPath: ['C:', 'C:\', 'C:\Windows', 'C:\Windows\System32', 'C:\Windows\Temp']}
+  added:
+  - {EventID: 5142, ShareLocalPath: ['C:', 'C:\', 'C:\Windows', 'C:\Windows\System32', 'C:\Windows\Temp']}
+  - {EventID: 5142, ShareLocalPath: ['C:\Users\Public', 'C:\ProgramData', 'C:\PerfLogs', 'C:\Windows\Tasks', 'C:\Windows\NTDS']}
   built_in: {ShareName|endswith: [\C$, \ADMIN$]}
   command:
   - {Command|re: '\bnet1? share \S+=c:(\\(windows|users)?)?( |$)'}
   - {Tool: new-smbshare, Arguments: ['-path=c:', '-path=c:\', '-path=c:\windows']}
   - {Key|contains: \lanmanserver\shares\, Value|re: 'path=c:\\(windows)?(\s|\\0|$)'}
   - {EventID: 5142, ShareName|endswith: \print$, ShareLocalPath|contains: [\Users\, \Temp]}
+  - {Tool: net, Arguments: share, Command|re: '=c:\\(users\\public|programdata|perflogs|windows\\(temp|tasks))\\?( |$)'}
   condition: (added and not built_in) or command
 ---
 name: windows-remote-startup-file
@@ -248,17 +257,21 @@ routine: script
 tags: [attack.t1021, attack.t1569.002, attack.t1053.005, attack.t1047]
 logsource: {product: windows, category: command}
 detection:
-  service: {Tool: sc, Arguments|startswith: '\\\\', Command|re: ' (create|config .{0,80}binpath|failure .{0,120}command)'}
+  service:
+  - {Tool: sc, Arguments|startswith: '\\\\', Command|re: ' (create|config .{0,80}binpath|failure .{0,120}command)'}
+  - {Tool: sc, Arguments|startswith: '\\\\', Arguments|all: [start, remoteregistry], CommandSource: process}
   task:
   - {Tool: schtasks, Arguments|all: ['-s=?*', -tr]}
   - Command|re: '^at \\\\\S+ \d+:\d+ '
   - {Tool: register-scheduledtask, Arguments: -cimsession}
   - {Tool: schtasks, Arguments|all: ['-s=?*', -create, -xml]}
+  - {Tool: schtasks, Arguments|all: ['-s=?*', -run], CommandSource: process}
   wmi:
   - {Tool: wmic, Arguments|all: [-node, call], Arguments: [create, install, startservice, change]}
   - {Tool: [invoke-wmimethod, invoke-cimmethod], Arguments|all: [-computername, win32_process]}
   - {Command|re: '\[wmiclass\] ?\\\\[\w.-]{2,}\\root\\cimv2:win32_process'}
   - {Tool: invoke-cimmethod, Arguments|all: [-cimsession, win32_process, create]}
+  - {Tool: wmic, Arguments|all: [-node, call], Arguments: [stopservice, changestartmode, terminate], CommandSource: process}
   winrm:
   - {Tool: winrs, Arguments: [-r, -remote]}
   - Command|re: 'winrm\S* i(nvoke)? create wmicimv2'
@@ -270,7 +283,8 @@ detection:
   - {Tool: psexec, Arguments|startswith: ['\\\\', '@'], Arguments|re: '(^|\\)(cmd|powershell)(\.exe)?$'}
   - {Tool: psexec, Arguments|startswith: ['\\\\', '@'], Arguments|all: [-accepteula, -d]}
   query: {Tool: [psinfo, pslist, psloglist, psloggedon, psshutdown, net, dir, shutdown]}
-  condition: service or task or wmi or winrm or registry or (remote_shell and not query)
+  maintenance: {Command|re: '^invoke-wmimethod( -\w+ [\w$.-]+)* -argumentlist (gpupdate|w32tm|wuauclt|usoclient)( /\w+)*( -\w+ [\w$.-]+)*$'}
+  condition: service or task or (wmi and not maintenance) or winrm or registry or (remote_shell and not query)
 ---
 name: windows-movement-tool
 title: A Windows machine ran a tool for lateral movement
@@ -331,6 +345,7 @@ detection:
   - Program: [systeminfo, ipconfig, netstat, arp, qwinsta, tasklist, quser, wmic, vssadmin, ntdsutil, curl, msbuild, installutil, klist, cmdkey,
       notepad, calc]
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, certutil, bitsadmin, net, reg, schtasks, whoami, hostname, nltest]
+  - {Program: [netsh, sc, wevtutil, dsquery, esentutl, route, nslookup]}
   condition: session and started
 ---
 name: windows-dcom-execution
@@ -347,8 +362,12 @@ detection:
   console_itself: {Program: [mmc, werfault], ProgramFolder: protected}
   office: {ParentProgram: [excel, outlook, visio], ParentCommandLine|contains: -Embedding, Program: [cmd, powershell, mshta, wscript, cscript, regsvr32]}
   html_application: {Program: mshta, Command|endswith: ' -embedding'}
-  called: {EventID: 3, Initiated: 'false', Protocol: tcp, Image|endswith: [\explorer.exe, \mmc.exe, \mshta.exe, \excel.exe]}
-  local: {SourceIp|fieldref: DestinationIp}
+  called:
+  - {EventID: 3, Initiated: 'false', Protocol: tcp, Image|endswith: [\explorer.exe, \mmc.exe, \mshta.exe, \excel.exe]}
+  - {EventID: 5156, Direction: '%%14592', Protocol: 6, Application|endswith: [\mmc.exe, \mshta.exe, \excel.exe]}
+  local:
+  - {SourceIp|fieldref: DestinationIp}
+  - {EventID: 5156, SourceAddress|fieldref: DestAddress}
   condition: (console and not console_itself) or office or html_application or (called and not local)
 ---
 name: windows-remote-task
@@ -435,6 +454,7 @@ detection:
   - {EventID: 5156, SourcePort: 3389, SourceAddress: *loopback}
   - {EventID: 3, DestinationPort: 3389, DestinationIp: ['127.*', '::1', '0:0:0:0:0:0:0:1']}
   - {EventID: 3, SourcePort: 3389, SourceIp: ['127.*', '::1', '0:0:0:0:0:0:0:1']}
+  - {Tool: mstsc, Arguments|re: '^-v=(127\.[\d.]+|localhost):\d*3389$'}
   condition: logon or connection
 ---
 name: windows-rdp-hijack
@@ -531,7 +551,8 @@ detection:
   - {Tool: [dism, enable-windowsoptionalfeature, install-windowsfeature], Arguments: [windowspowershellwebaccess, telnetserver],
       Command|contains: [enable-, install-]}
   - {Key|endswith: [\wsman\service\allow_unencrypted, \winrm\service\allowunencryptedtraffic], Value: '1', Program: [reg, powershell, pwsh]}
-  condition: enabled
+  shipped: {fengsui.inventory.kind: service, FinalFile|endswith: ':\windows\system32\openssh\sshd.exe'}
+  condition: enabled and not shipped
 ---
 name: windows-rdp-drive-program
 title: A program was run from the drive of a Remote Desktop client
@@ -669,8 +690,8 @@ correlation:
   condition: {field: SubjectLogonId, gte: 20}
 ---
 name: windows-service-random-name
-title: A service with a random name failed to start
-title_zh: 随机名称的服务启动失败
+title: A service with a random name was installed or failed to start
+title_zh: 随机名称的服务被安装或启动失败
 description: Attack tools run commands as services with generated names. A command is no real service, so Windows reports a timeout after it has run.
 description_zh: 攻击工具以随机命名的服务执行命令。命令不是真正的服务，因此执行之后 Windows 会报告启动超时。
 advice: Check the program and who started it. If nobody can explain it, isolate the machine, and reset the passwords that were used on it.
@@ -678,12 +699,14 @@ advice_zh: 核实该程序及其启动者。如无法解释，隔离主机，并
 level: medium
 proves: none
 tags: [attack.t1569.002]
-logsource: {product: windows, service: system}
+logsource: {product: windows, category: activity}
 detection:
   timeout: {Provider_Name: Service Control Manager, EventID: 7009, param2|re: '^[A-Za-z]{16}$'}
   # Capital letters follow each other more closely than in words that are run together.
   random: {param2|re: '[a-z][A-Z][a-z]?[A-Z].*[a-z][A-Z]|[a-z][A-Z].*[a-z][A-Z][a-z]?[A-Z]'}
-  condition: timeout and random
+  installed: {EventID: [7045, 4697], ServiceName|re: '^[A-Za-z]{16}$'}
+  mixed_case: {ServiceName|re: '([a-z][A-Z]{2}.*){2}[a-z][A-Z]|([A-Z][a-z][A-Z].*){2}'}
+  condition: (timeout and random) or (installed and mixed_case)
 ---
 name: windows-program-written-remotely
 title: Another machine wrote a program into a system folder
@@ -728,9 +751,9 @@ advice_zh: 核查该程序、其数字签名及启动它的进程。如无法说
 level: medium
 proves: none
 tags: [attack.t1021.002, attack.t1021.001, attack.t1021.006]
-logsource: {product: windows, category: network_connection}
+logsource: {product: windows, category: activity}
 detection:
-  outgoing: {Initiated: 'true', Protocol: tcp}
+  outgoing: {EventID: 3, Initiated: 'true', Protocol: tcp}
   smb: {DestinationPort: 445, Image|contains: [\Users\, \ProgramData\, \Temp\, \python]}
   management: {DestinationPort: [445, 3389, 5985, 5986]}
   stray:
@@ -739,7 +762,9 @@ detection:
   # Exchange's own web applications use remote PowerShell.
   exchange: {Image|endswith: \w3wp.exe, DestinationPort: [5985, 5986]}
   defender: {Image|contains: ':\ProgramData\Microsoft\Windows Defender'}
-  condition: outgoing and (smb or (management and stray)) and not exchange and not defender
+  filtered: {EventID: 5156, DestPort: [445, 5985, 5986], Application|contains: [\users\public\, \temp\, \downloads\, \desktop\, \perflogs\,
+      \windows\tasks\]}
+  condition: (outgoing and (smb or (management and stray)) and not exchange and not defender) or filtered
 ---
 name: windows-remote-session-with-password
 title: A remote session was opened with a password in the command
@@ -750,7 +775,7 @@ advice: Ask the account's owner whether they did this. If not, isolate the host,
 advice_zh: 向账号使用人核实是否为本人操作。如不是，隔离主机，修改口令，并排查该账号前后的操作。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1021.006, attack.t1021.001, attack.t1047, attack.t1078]
 logsource: {product: windows, category: activity}
 detection:
@@ -793,7 +818,9 @@ detection:
   group: {Command|re: 'firewall set (service (type=)?(remotedesktop|remoteadmin) (mode=)?enable|rule group=(remote desktop|远程桌面) new enable=yes)'}
   # Scripts that set up a PC run as SYSTEM.
   deployment: {User|endswith: \SYSTEM}
-  condition: ((command or (group and not deployment)) and not restricted) or logged
+  stored: {Key|contains: \firewallpolicy\firewallrules\,
+      Value|re: 'action=allow\|active=true\|dir=in\|.*lport=(22|135|445|3389|5985|5986)\|name=[^@]'}
+  condition: ((command or (group and not deployment)) and not restricted) or logged or stored
 ---
 name: windows-task-file-planted
 title: A task's file was written through a share
@@ -865,7 +892,9 @@ proves: none
 tags: [attack.t1078, attack.t1134.002]
 logsource: {product: windows, service: security}
 detection:
-  offered: {EventID: 4648, TargetServerName: localhost, ProcessName|contains: [\Users\Public\, \Desktop\, \Downloads\, \Temp\, \PerfLogs\]}
+  offered:
+  - {EventID: 4648, TargetServerName: localhost, ProcessName|contains: [\Users\Public\, \Desktop\, \Downloads\, \Temp\, \PerfLogs\]}
+  - {EventID: 4648, ProcessName|contains: [\Users\Public\, \PerfLogs\, \regsvr32.exe, \mshta.exe, \msbuild.exe]}
   same: {SubjectUserName|fieldref: TargetUserName}
   condition: offered and not same
 ---

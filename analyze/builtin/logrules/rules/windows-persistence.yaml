@@ -10,12 +10,92 @@ advice_zh: 检查该项指向的文件或命令，以及创建它的程序。如
 level: high
 proves: intrusion victim:suspicious
 tags: [attack.t1543.003, attack.t1547.001, attack.t1053.005]
-logsource: {product: windows, category: command}
+logsource: {product: windows}
 detection:
-  entry: {CommandSource: [service, task, autorun], CanRun: 'true', ToolFolder: [shared, windows_temp, user_temp]}
-  # Hardware tools leave their drivers there, and an installer may go on after a restart.
-  passing: [{ImagePath|endswith: .sys}, {TargetObject|contains: \RunOnce\}]
-  condition: entry and not passing
+  entry: {EventID: [13, 20, 4698, 7045], CanRun: 'true'}
+  stray:
+  - FinalFolder: [shared, windows_temp, user_temp]
+  - FinalFile|re: '^[a-z]:\\windows\\(fonts|help|inf|cursors|media|addins|logs|prefetch|registration)\\'
+  # Hardware tools leave their drivers there, an installer may go on after a restart, and Windows 7 keeps a task for each
+  # installer that it has run again for compatibility.
+  passing:
+  - ImagePath|endswith: .sys
+  - {fengsui.inventory.place|endswith: \RunOnce, FinalFolder: [windows_temp, user_temp]}
+  - {TaskName|re: '^\\\{[0-9A-F-]{36}\}$', TaskContent|contains: pcalua}
+  # A few vendors do install there.
+  vendor:
+  - fengsui.inventory.provenance: verified
+  - FinalFile|contains: [\users\public\thunder network\, \users\public\sogouinput\, \users\public\qiyi\, \users\public\documents\tencent\qq]
+    fengsui.inventory.provenance: null
+  - FinalFile|contains: [\start menu\programs\startup\, \windows\help\oem\]
+  condition: entry and stray and not passing and not vendor
+---
+name: windows-autostart-disguised
+title: A program that poses as a part of Windows is set to start by itself
+title_zh: 冒充系统文件的程序被设为自启动
+description: It has the name of a system program but lies elsewhere, is a service named like a picture, or is a system file that was changed.
+description_zh: 该程序使用系统程序的名称却不在系统目录中、是伪装成图片的服务，或位于系统目录中但内容与数字签名不符。
+level: high
+proves: intrusion victim:suspicious
+tags: [attack.t1036.005, attack.t1547.001]
+logsource: {product: windows}
+detection:
+  entry: {EventID: [11, 13, 20, 4698, 7045], CanRun: 'true'}
+  system_name:
+  - FinalFile|re: '\\(svchost|lsass|csrss|smss|winlogon|wininit|spoolsv|dllhost|conhost|taskhost(w|ex)?|rundll32|wmiprvse|runtimebroker|sihost|wuauclt)\.exe$'
+  # Business software has programs of these names too.
+  - FinalFile|re: '\\(services|explorer|dwm|lsm|ctfmon|taskmgr|userinit|audiodg|searchindexer)\.exe$'
+    FinalFolder: [system, app_data, program_data, home]
+  proper: {FinalFile|re: '^(([a-z]:\\win(dows|nt)|%\w+%)\\((system32|syswow64|sysnative)(\\wbem)?\\[^\\]+|explorer\.exe|winsxs\\.+)|system32\\[^\\]+)$'}
+  lookalike:
+    FinalFile|re: '(^|\\)(svch0st|scvhost|svhost|svchos|svchost(s|32|64)|svchsot|svcchost|lsas|lsasss|[1i]sass|csrs|cssrs|csrsss|expl0rer|exp1orer|rundl132|winlog0n)\.exe$'
+  changed: {fengsui.inventory.provenance: changed, FinalFolder: system}
+  false_picture: {TargetObject|endswith: \ServiceDll, FinalFile|endswith: [.jpg, .png, .gif, .bmp, .pic, .psd, .txt]}
+  condition: entry and ((system_name and not proper) or lookalike or changed or false_picture)
+---
+name: windows-autostart-unusual
+title: An autostart entry is unusual and needs a review
+title_zh: 自启动项不常见，需人工核实
+description: Its file has an odd name or place, or lacks a valid signature, or the entry is of a kind that few vendors use.
+description_zh: 该项指向的文件名称或位置异常、缺少有效的数字签名，或使用了少有厂商采用的启动方式。
+advice: Find out which software the file belongs to. If nobody knows it, keep a copy and have it analyzed.
+advice_zh: 核实该文件属于哪个软件。如来源不明，留存样本并送检。
+level: medium
+proves: none
+tags: [attack.t1547]
+logsource: {product: windows}
+detection:
+  entry: {EventID: [11, 13, 20, 4698, 7045], CanRun: ['true', 'false']}
+  active: {CanRun: 'true'}
+  signed: {fengsui.inventory.provenance: verified}
+  odd_file:
+  - {FinalFolder: [program_data, app_data], FinalFile|re: '\\[a-z\d]*[a-z]\d[a-z]+\d[a-z]+\d?\.(exe|dll)$'}
+  - {FinalFolder: [received, web_root], FinalFile|endswith: [.exe, .dll, .scr, .vbs, .hta]}
+  - FinalFile|re: '^[a-z]:\\.*(:[^\\]+|\.(jpe?g|png|gif|bmp|txt|log|tmp|dat|pic)|\.(docx?|xlsx?|pdf)\.exe)$'
+    EventID: [13, 4698, 7045]
+  - fengsui.inventory.kind: [startup_file, extension]
+    FinalFile|re: '(\\programdata|\\appdata\\(roaming|local)|:\\users\\[^\\]+)(\\microsoft(\\windows)?)?\\[^\\]+$'
+  - {fengsui.inventory.kind: [startup_file, extension], EventID: 13, FinalFolder: [app_data, program_data], FinalFile|endswith: [.vbs, .js, .ps1, .hta, .sct]}
+  - {fengsui.inventory.place|contains: [\Control\, \NetSh, \Winlogon, \TimeProviders\, \NetworkProvider], FinalFolder: [app_data, program_data, home]}
+  - {fengsui.inventory.place|contains: \exefile\, FinalFile|contains: .}
+  - {TargetObject|endswith: \ServiceDll, FinalFolder: null, FinalFile|contains: ':\'}
+  - {TargetObject|endswith: \ServiceDll, FinalFolder: system, fengsui.inventory.provenance: unverified}
+  - {TargetObject|endswith: [\AppInit_DLLs, \Winlogon\Userinit, \Winlogon\Shell], FinalFolder: installed}
+  - {EventID: 7045, FinalFile|endswith: [.bat, .cmd, .ps1]}
+  - {fengsui.inventory.kind: [autorun, extension, task, service], FinalFile|re: '\\appdata\\roaming\\microsoft\\.+\.(exe|dll)$'}
+  - {fengsui.inventory.provenance: changed, FinalFolder: [installed, app_data, program_data, home, null]}
+  - {Hiding: no_file, FinalFolder: [app_data, program_data, home, null], FinalFile|contains: ':\'}
+  known_file: {FinalFile|contains: [\kingsoft\, \nvinit, \citrix\], TargetObject|endswith: [\ServiceDll, \AppInit_DLLs]}
+  shared: {FinalFolder: shared}
+  login_package: {fengsui.inventory.place|endswith: \Control\Lsa}
+  stock_package: {Details: [msv1_0, scecli, rassfm, kerberos, schannel, wdigest, tspkg, pku2u, livessp, cloudap, negoexts, kdcsvc, kdcpw, fpnwclnt]}
+  rare_kind:
+  - fengsui.inventory.kind: wmi_consumer
+  - {TargetObject|endswith: \Debugger, FinalFile|endswith: [taskkill.exe, systray.exe]}
+  stock_consumer: {winlog.event_data.Destination: cscript kerncap.vbs}
+  condition: >-
+    entry and ((active and not signed and ((odd_file and not known_file) or (login_package and not stock_package))) or
+    (active and signed and shared) or (rare_kind and not stock_consumer))
 ---
 name: windows-autostart-script
 title: A scheduled task or autostart entry runs a suspicious script
@@ -71,7 +151,12 @@ detection:
   key_only: {EventID: 12}
   rare_key: {Key|contains: [\policies\explorer\run\, \currentversion\runonceex\], Value|contains: [\, .dll, .exe]}
   policy: {Program: [svchost, msiexec, tiworker], ProgramFolder: protected}
-  condition: (run and unusual and not installed and not cleanup and not key_only) or (rare_key and not policy)
+  # windows-autostart-added reports a program in a folder of its own.
+  application: {EventID: 4104, Value|re: '^"?[a-z]:\\[\w .\\-]+\\[\w.-]+\.exe"?( [-/][\w:=-]+)*$'}
+  odd_place: {Value|contains: [\users\, \programdata\, \temp\, \tmp\, \perflogs\, \windows\, \svchost., \lsass., \csrss., '~', ..]}
+  other_place: {fengsui.inventory.kind|exists: true, Key|endswith: \(elsewhere)}
+  condition: >-
+    (run and unusual and not other_place and not installed and not cleanup and not key_only and (odd_place or not application)) or (rare_key and not policy)
 ---
 name: windows-startup-folder
 title: A program or script was put into a startup folder
@@ -89,6 +174,7 @@ detection:
   - Path|endswith: [.exe, .dll, .com, .scr, .pif, .bat, .cmd, .ps1, .vbs, .vbe, .js, .jse, .wsf, .hta, .jar, .py]
   - Program: [powershell, pwsh, cmd, wscript, cscript, mshta, rundll32, regsvr32, winword, excel, winrar, 7z, 7zg, 7zfm]
   - ProgramFolder: [shared, received]
+  - {Path|endswith: .url, ProgramFolder: writable}
   # The rule windows-remote-startup-file reports these writers.
   remote: {Program: [system, share, mstsc]}
   setting: {Path|endswith: \desktop.ini}
@@ -113,7 +199,11 @@ detection:
       \policies\system\shell, \winlogon\mpnotify]
     Value|re: '[a-z]'
   standard: {Value|re: '^(([a-z]:\\windows\\)?explorer(\.exe)?|(([a-z]:\\windows|%systemroot%|%windir%)\\system32\\)?userinit(\.exe)?|sihost\.exe|usrlogon\.cmd),?$'}
-  condition: changed and not standard
+  # Kiosks and agents for virtual desktops add themselves. The rule windows-autostart-unusual reports them.
+  product:
+    fengsui.inventory.kind: autorun
+    Value|re: '^(([a-z]:\\windows\\system32\\userinit|explorer)\.exe, ?)?("?[a-z]:\\program files( \(x86\))?(\\[^\\,:.][^\\,:]*){3,}\.exe"?,?)+$'
+  condition: changed and not standard and not product
 ---
 name: windows-logon-hook
 title: A little-known setting was made to start a program at logon or when idle
@@ -161,6 +251,10 @@ detection:
   tool:
   - {Value|re: '^"?(([a-z]:\\(program files|windows\\system32|tools)[^"&|]*|[d-z]:[^"&|]*)\\)?(vsjitdebugger|windbg|procexp|systeminformer|notepad(\+\+|2|3)|vrfcore\.dll)'}
   - {Key|contains: [\compattelrunner.exe\, \devicecensus.exe\], Value|re: '^(%windir%|%systemroot%|c:\\windows)\\system32\\taskkill(\.exe)?$'}
+  # Tuning tools switch telemetry and updates off this way. The rule windows-autostart-unusual reports it.
+  - fengsui.inventory.kind: autorun
+    Key|contains: [telemetry, update, upgrade, \compattelrunner., \devicecensus., \aggregatorhost., \software_reporter_tool., \musnotification]
+    Value|re: '^"?((%windir%|%systemroot%|c:\\windows)\\system32\\)?(taskkill|systray)(\.exe)?"?$'
   condition: hijack and not tool
 ---
 name: windows-sticky-keys
@@ -190,9 +284,10 @@ detection:
   replaced: {Activity: process_creation, Program: [sethc, utilman, osk, magnify, narrator, displayswitch, atbroker], OriginalProgram: [cmd, powershell,
     taskmgr, explorer]}
   # Windows gives a debugger the original command line as its arguments.
-  used: {Activity: process_creation, ParentProgram: [winlogon, utilman, atbroker],
+  used: {CommandSource: process, ParentProgram: [winlogon, utilman, atbroker],
     Command|re: '^(cmd|powershell|taskmgr) (\S*\\)?(sethc|utilman|osk|magnify|narrator|displayswitch|atbroker)\b'}
-  condition: debugger or command or overwritten or replaced or used
+  copy_of_shell: {fengsui.inventory.kind: autorun, fengsui.inventory.place|endswith: ':\Windows\System32', Key|endswith: .exe}
+  condition: debugger or command or copy_of_shell or overwritten or replaced or used
 ---
 name: windows-accessibility-tampered
 title: Someone tried to change an accessibility program of the login screen
@@ -228,7 +323,9 @@ logsource: {product: windows, category: registry_write}
 detection:
   library: {Key|contains: [\windows\appinit_dlls, \session manager\appcertdlls\], Value|re: '[a-z]'}
   known: {Value|re: '^([a-z]:\\(windows\\sys|progra(m files|~[12]))[^,:]*\\(nvinit|citrix\\)[^,:]*,? ?)+$'}
-  condition: library and not known
+  # Software for encrypting documents and managing desktops still does it.
+  vendor: [{fengsui.inventory.provenance: verified}, {FinalFolder: installed, Key|endswith: \appinit_dlls}]
+  condition: library and not known and not vendor
 ---
 name: windows-shim-installed
 title: A compatibility shim was installed
@@ -384,7 +481,7 @@ description: The command runs whenever the user opens such a file, so the code r
 description_zh: 用户每次打开这类文件都会运行该命令，恶意代码不需要启动项即可再次运行。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1546.001]
 logsource: {product: windows, category: activity}
 detection:
@@ -421,6 +518,7 @@ detection:
       ActiveScriptEventConsumer]}
   - {EventID: 7, Image|endswith: \scrcons.exe, ImageLoaded|endswith: [\wshom.ocx, \jscript.dll, \vbscript.dll]}
   - {Activity: file_write, Path|re: '\\system32\\wbem\\mof\\[^\\]+\.mof$', Program: [cmd, powershell, mysqld, sqlservr, w3wp, spoolsv, share, system]}
+  - {Provider_Name: Microsoft-Windows-Sysmon, EventID: 19, Operation: Created, Query|contains: [SystemUpTime, Win32_LogonSession, Win32_LoggedOnUser]}
   command:
     Command|contains: [commandlineeventconsumer, activescripteventconsumer, __filtertoconsumerbinding]
     Command|re: '(set-wmiinstance|new-ciminstance|\[wmiclass\]).{0,120}(eventconsumer|consumerbinding)|\bwmic .{0,120}(eventconsumer|consumerbinding) create'
@@ -428,7 +526,13 @@ detection:
     wscript, sqlservr, w3wp]}
   # Windows 7 and Server 2008 ship with this consumer.
   shipped: {Command: cscript kerncap.vbs}
-  condition: (consumer or command or compiled) and not shipped
+  # Makers of hardware ship consumers too. The rule windows-autostart-unusual reports those that a check finds.
+  existing:
+  - {fengsui.inventory.kind: wmi_consumer, FinalFolder: installed}
+  - {fengsui.inventory.kind: wmi_consumer, winlog.event_data.Destination|re|i: '\b(dim|sub|set|var|targetevent)\b'}
+  harmful:
+    winlog.event_data.Destination|re|i: 'powershell|\bcmd\b|mshta|rundll32|regsvr32|http|ftp|script:|\beval\b|\bexecute|base64|adodb|fromcharcode|chrw?\(\D|winnt:|\bnet1? |win32_process\b|\\(users|programdata|temp)\\|:\\+windows|%(temp|appdata|public)%'
+  condition: (consumer or command or compiled) and not shipped and (harmful or not existing)
 ---
 name: windows-handler-runs-script
 title: A file type, a protocol or a crash was set to start a script or a stray program
@@ -478,7 +582,7 @@ description: An extension reads every page and every password that is typed. Thi
 description_zh: 扩展可以读取所有网页和输入的口令；该扩展并非来自应用商店或组策略。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1176]
 logsource: {product: windows, category: activity}
 detection:
@@ -489,3 +593,20 @@ detection:
   - {Tool: [chrome, msedge, brave, opera], Arguments|re: '^--load-extension=(\$env:|%)', ParentKind: [shell, script_host]}
   forced: {Key|contains: \extensioninstallforcelist\, Program: [powershell, pwsh, wscript, cscript, mshta], Value|contains: 'http:'}
   condition: started or forced
+---
+name: windows-autostart-added
+title: PowerShell code set an application to start at logon
+title_zh: PowerShell 代码将应用程序设为登录时启动
+description: Setup scripts do this. Beside a download and a weakened defence, it may be a step of a back door.
+description_zh: 安装脚本常有此操作。若同时出现下载程序、削弱防护等行为，则可能是植入后门的一步。
+advice: Check that the program is known at the site.
+advice_zh: 核实该程序是否为本单位在用的软件。
+level: low
+proves: none
+tags: [attack.t1547.001]
+logsource: {product: windows, category: registry_write}
+detection:
+  run: {Key|contains: [\currentversion\run\, \currentversion\runonce\, \currentversion\runservices]}
+  application: {EventID: 4104, Value|re: '^"?[a-z]:\\[\w .\\-]+\\[\w.-]+\.exe"?( [-/][\w:=-]+)*$'}
+  other_place: {Value|contains: [\users\, \programdata\, \temp\, \windows\, ':\program files']}
+  condition: run and application and not other_place

@@ -38,7 +38,7 @@ routine: [setting, vendor]
 tags: [attack.t1105, attack.t1059.001]
 logsource: {product: windows, category: command}
 detection:
-  fetch: {Command|contains: [downloadfile, downloadstring, downloaddata, invoke-webrequest, invoke-restmethod, start-bitstransfer]}
+  fetch: {Command|contains: [downloadfile, downloadstring, downloaddata, .openread(http, invoke-webrequest, invoke-restmethod, start-bitstransfer]}
   code:
   - CommandLine|re|i: 'https?://[^ ,)]+\.exe\b'
   - Command|re:
@@ -295,6 +295,8 @@ detection:
   - {Tool: [type, get-content], Arguments|endswith: [.txt, .log, .dat, .jpg, .png, .tmp], PipedTo: [invoke-expression, powershell]}
   - {Tool: [type, get-content], Arguments|endswith: .ps1, PipedTo: powershell}
   - {Tool: get-content, PipedTo: invoke-expression, CommandSource: process, ArgumentFolder: writable}
+  - {CommandSource: process, Command|re: 'writeallbytes\([^,]{1,120}, ?\[(system\.)?convert\]::frombase64string'}
+  - {Tool: powershell, Input|endswith: [.txt, .log, .dat, .jpg, .png, .tmp]}
   condition: folder or data
 ---
 name: windows-installer-fetched
@@ -314,3 +316,31 @@ detection:
   - Arguments|re: '^https://\S+\.exe$'
   other: {Command|re: 'https://[^ ,)]+\.(zip|cab|msu|csv|xml|json|pdf|ps1|psm1|vbs|hta|bat|dll|scr|bin)\b'}
   condition: fetch and saved and not other
+---
+name: windows-powershell-harmful-setting
+title: PowerShell code made a setting that serves only an intruder
+title_zh: PowerShell 代码做出了仅对入侵者有利的设置
+description: Unlike ordinary settings, this one exposes passwords or keys, grants everybody SYSTEM's rights, hides a service or starts stray code.
+description_zh: 与普通设置不同，该设置会暴露口令或密钥、使任何人获得 SYSTEM 权限、隐藏服务或启动来历不明的代码。
+advice: Read the script, and ask the administrator whether it was planned. If not, undo the setting and examine the host.
+advice_zh: 查看脚本内容，向管理员核实是否为计划内操作。如不是，恢复该设置并排查主机。
+level: medium
+proves: none
+routine: script
+tags: [attack.t1112]
+logsource: {product: windows, category: activity}
+detection:
+  # In other events, the rules about these settings keep their level.
+  code: {EventID: 4104}
+  harmful:
+  - {Key|endswith: [\lsa\runasppl, \lsa\nolmhash, \lsa\disablerestrictedadmin, \vulnerabledriverblocklistenable, \strongcertificatebindingenforcement,
+      profile\enablefirewall], Value: '0'}
+  - {Key|endswith: [\installer\alwaysinstallelevated, \lsa\everyoneincludesanonymous, \allowtgtsessionkey], Value: '1'}
+  - {Key|endswith: \termservice\parameters\servicedll}
+  - {Key|contains: [\cryptsipdllverifyindirectdata\, \providers\trust\finalpolicy\]}
+  - {Tool: [export-pfxcertificate, import-certificate], ArgumentFolder: shared}
+  - {Tool: new-scheduledtaskaction, Arguments|re: '\\(windows|local)\\temp\\|^-execute=(\S*\\)?(mshta|rundll32|regsvr32|certutil|bitsadmin)\b'}
+  - {Tool: [set-service, sc], Arguments|contains: '(d;;'}
+  - {Tool: [add-content, set-content], Arguments: $profile, Arguments|contains: [start-process, downloadstring]}
+  - {Tool: certutil, Arguments: +editf_attributesubjectaltname2}
+  condition: code and harmful

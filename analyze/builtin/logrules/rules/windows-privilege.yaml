@@ -44,12 +44,14 @@ detection:
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, regsvr32, notepad, calc, whoami]
   - Image|contains: [\Users\, \ProgramData\, \Windows\Temp\, \Windows\Tasks\]
   - {Program: rundll32, Command|contains: [\users\, \programdata\, \temp\]}
+  - {Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32]}
   indirect:
   - {ParentProgram: dism, ParentCommandLine|contains|all: [/online, /norestart, /apply-unattend], Program: [cmd, powershell]}
   - {ParentProgram: mmc, ParentCommandLine|contains: [eventvwr.msc, wf.msc, compmgmt.msc, gpedit.msc], Program: [cmd, powershell, mshta]}
   - {ParentProgram: mmc, IntegrityLevel: High, Image|contains: [\AppData\Local\Temp\, \Users\Public\]}
   - {ParentProgram: control, ParentCommandLine|contains: Microsoft.BackupAndRestore, Program: [cmd, powershell]}
   - {ParentProgram: [svchost, taskeng, taskhostw], CommandLine|contains: '\system32\cleanmgr.exe*autoclean'}
+  - {ParentProgram: [svchost, taskeng, taskhostw], Disguises: encoded, Command|contains: '\system32\cleanmgr*autoclean'}
   routine: [{Program: [cleanmgr, taskhostw], ProgramFolder: system}, {Program: dismhost}]
   condition: ((elevating and payload) or indirect) and not routine
 ---
@@ -144,7 +146,9 @@ tags: [attack.t1134.001]
 logsource: {product: windows, category: activity}
 detection:
   written: {Command|re: ['/c echo [^ ]+ ?> ?\\\\\.\\pipe\\', 'rundll32 [^ ]+,a /p:']}
-  nested: {EventID: [17, 18], PipeName|endswith: &pipes ['?\pipe\spoolss', '?\pipe\epmapper', '?\pipe\srvsvc', '?\pipe\lsarpc', '?\pipe\efsrpc']}
+  nested:
+  - {EventID: [17, 18], PipeName|endswith: &pipes ['?\pipe\spoolss', '?\pipe\epmapper', '?\pipe\srvsvc', '?\pipe\lsarpc', '?\pipe\efsrpc']}
+  - {EventID: 17, PipeName: [\spoolss, \epmapper, \srvsvc, \lsass, \ntsvcs, \efsrpc], Image|contains: [\Users\, \Temp\, \ProgramData\]}
   remote: {EventID: 5145, RelativeTargetName|endswith: *pipes}
   condition: written or nested or remote
 ---
@@ -178,7 +182,9 @@ detection:
   shell: {Activity: process_creation, Command: [cmd, powershell, pwsh, whoami, whoami /all, whoami /priv, whoami /groups, cmd /k,
       powershell_ise]}
   agent: {ParentImage|contains: ':\Program Files'}
-  condition: system and shell and not agent
+  launcher: [{ParentKind: shell}, {ParentProgram: [psexec, psexec64]}]
+  managed: {Origin: [management, installer]}
+  condition: system and shell and (not agent or (launcher and not managed))
 ---
 name: windows-privilege-tool
 title: A tool for raising privileges was run

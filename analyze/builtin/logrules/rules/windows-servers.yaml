@@ -62,9 +62,11 @@ detection:
   server:
   - {ParentKind: web_server}
   - {ParentProgram: [wsusservice, owstimer], Program: [cmd, powershell]}
-  shell: {Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, bash, sh, wmic, schtasks, curl, net, reg, sc, msiexec, netstat, tasklist]}
+  shell:
+  - {Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, bash, sh, wmic, schtasks, curl, net, reg, sc, msiexec, netstat, tasklist]}
+  - {Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, msiexec, net]}
   routine: {Command|contains: [rotatelogs, ffmpeg, soffice, wkhtmlto, mysqldump, 'cmd /c ver', 'cmd /c set', ' get processorid', ' get serialnumber']}
-  chained: {Command|re: '[&|;] ?[a-z]| -enc'}
+  chained: {Command|re: '[&|;][ (]*[a-z]| -enc'}
   condition: server and shell and (chained or not routine)
 ---
 name: windows-exchange-exploit
@@ -95,14 +97,17 @@ advice: Ask the administrator whether it was planned. If not, turn the log on ag
 advice_zh: 向管理员核实是否为计划内操作。如不是，恢复日志记录并排查网页后门。
 level: medium
 proves: none
-routine: setting
+routine: script
 tags: [attack.t1562.002]
 logsource: {product: windows, category: activity}
 detection:
   disabled:
   - {Command|contains: httplogging, Command|re: 'dontlog(:| -value )\$?true'}
   - Command|re: 'set-(item|webconfiguration)property .{0,120}logfile\.enabled (-value )?\$?false'
-  logged: {EventID: 29, Channel|contains: IIS-Configuration, Configuration|endswith: /httpLogging/@dontLog, NewValue: 'true'}
+  - {Tool: appcmd, Arguments: [uninstall, delete], Arguments|contains: httploggingmodule}
+  logged:
+  - {EventID: 29, Channel|contains: IIS-Configuration, Configuration|endswith: /httpLogging/@dontLog, NewValue: 'true'}
+  - {EventID: 29, Channel|contains: IIS-Configuration, Configuration|endswith: /logFile/@enabled, NewValue: 'false'}
   condition: disabled or logged
 ---
 name: windows-database-shell
@@ -118,8 +123,10 @@ tags: [attack.t1505.001, attack.t1059.003]
 logsource: {product: windows, category: process_creation}
 detection:
   started:
-    ParentKind: database
+  - ParentKind: database
     Program: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32, wmic, ftp, curl, net, reg, sc, schtasks, netsh, msiexec]
+  - {ParentKind: database, Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, rundll32, regsvr32,
+      net]}
   backup: {Command|contains: [.bak, .trn, ' bcp ']}
   chained: {Command|re: '[&|;] |https?:| -enc'}
   condition: started and (chained or not backup)
@@ -136,10 +143,14 @@ logsource: {product: windows, category: activity}
 detection:
   statement:
   - Command|contains: [xp_cmdshell, sp_oacreate, sp_addextendedproc, sp_add_trusted_assembly, xp_regwrite, 'sp_procoption ']
-  - Command|re: ['sp_configure n?(ole automation|clr enabled|external scripts)[a-z ]*, ?1', 'create assembly .*permission_set ?= ?unsafe']
+  - Command|re: ['sp_configure n?(ole automation|clr enabled|external scripts|ad hoc distributed)[a-z ]*, ?1',
+      'create assembly .*permission_set ?= ?unsafe']
   - {Command|contains: sp_execute_external_script, Command|re: 'os\.system|subprocess|\b(shell|system)\('}
   # SQL Server notes the first use of an extended procedure after each start.
-  used: {Channel: Application, EventID: 8128, Data|contains: [xp_cmdshell, sp_OACreate]}
+  used:
+  - {Channel: Application, EventID: 8128, Data|contains: [xp_cmdshell, sp_OACreate]}
+  - {Channel: Application, EventID: 33090, Data|contains: odsole70.dll}
+  - {EventID: 7, Image|endswith: \sqlservr.exe, ImageLoaded|endswith: [\odsole70.dll, \wshom.ocx]}
   changed: {Channel: Application, EventID: 15457}
   option: [clr enabled, external scripts enabled, scan for startup procs, Ad Hoc Distributed Queries]
   turned_off: ['from 1 to 0', '从 1 更改为 0']
@@ -154,10 +165,15 @@ level: high
 proves: none
 routine: loaded
 tags: [attack.t1562.002]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
-  disabled: {Command|re: ['drop (server|database) audit ', 'alter (server|database) audit .{0,200}state ?= ?off']}
-  condition: disabled
+  disabled:
+  - {Command|re: ['drop (server|database) audit ', 'alter (server|database) audit .{0,200}state ?= ?off']}
+  - {Command|contains: sp_configure, Command|re: 'sp_configure n?(default trace enabled|c2 audit mode) ?, ?0', CommandSource: sql}
+  - {Command|re: 'alter (server|database) audit specification .{0,200}\bdrop ?\(', CommandSource: sql}
+  option: {Channel: Application, EventID: 15457, Data|contains: [default trace enabled, c2 audit mode]}
+  turned_off: ['from 1 to 0', '从 1 更改为 0']
+  condition: disabled or (option and turned_off)
 ---
 name: windows-sql-disabled-administrator
 title: A client tried the disabled account sa
@@ -189,6 +205,7 @@ detection:
   - Program: [cmd, powershell, pwsh, wscript, cscript, mshta, whoami, certutil, bitsadmin, schtasks, wmic, curl]
   - Command: [rundll32, net user *, net localgroup *]
   - {Program: [regsvr32, rundll32], ArgumentFolder: writable}
+  - {Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32, msiexec, net]}
   driver: {Command|contains: [\spool\, \program files]}
   chained: {Command|re: '[&|;]|https?:| -enc'}
   condition: spooler and shell and (chained or not driver)
@@ -234,13 +251,13 @@ logsource: {product: windows, service: application}
 detection:
   crashed: {Provider_Name: Application Error, EventID: 1000}
   target:
-  - Data: &programs [lsass.exe, dns.exe, svchost.exe_TermService, svchost.exe_EventLog, EQNEDT32.EXE]
+  - Data: &programs [lsass.exe, dns.exe, svchost.exe_TermService, svchost.exe_EventLog, EQNEDT32.EXE, MsMpEng.exe, Sysmon.exe, Sysmon64.exe]
   - AppName: *programs
   condition: crashed and target
 ---
 name: windows-server-drops-program
-title: A web or database server wrote a program outside its own folders
-title_zh: 网站或数据库服务在自身目录之外写入了程序
+title: A server process wrote a program outside its own folders
+title_zh: 服务进程在自身目录之外写入了程序
 description: After an exploit or through a web shell, intruders upload their tools to a folder that the service may write to.
 description_zh: 入侵者在漏洞利用成功后或通过网页后门，把工具上传到该服务可写的目录。
 level: medium
@@ -249,9 +266,11 @@ tags: [attack.t1190, attack.t1105, attack.t1505.003]
 logsource: {product: windows, category: file_write}
 detection:
   written:
-    Program: [w3wp, sqlservr, mysqld, httpd, nginx, php-cgi, 'tomcat*', redis-server]
+  - Program: [w3wp, sqlservr, mysqld, httpd, nginx, php-cgi, 'tomcat*', redis-server]
     Path|endswith: [.exe, .bat, .cmd, .ps1, .vbs, .hta]
     Path|contains: [':\windows\', ':\programdata\', ':\users\', ':\perflogs\']
+  - {Program: [dns, lsass, winlogon, umworkerprocess], Path|endswith: [.exe, .bat, .ps1, .vbs, .hta], PathFolder: [shared, windows_temp,
+      program_data]}
   policy_test: {Path|contains: \__psscriptpolicytest_}
   condition: written and not policy_test
 ---
@@ -270,6 +289,8 @@ detection:
   - Command|re: 'password_hash.{0,120} from \S*sql_logins'
   - {Command|contains: ' as login', Command|re: '\bexec(ute)? as login ?= ?n?sa\b'}
   - Command|re: 'alter database \S+ set trustworthy on'
+  - {CommandSource: sql,
+      Command|re: 'openrowset ?\( ?bulk n?[a-z]:\\(windows\\|\S*web\.config)|backup (database|log) .{0,120}\.(aspx?|php|jsp|bat|hta)\b|loginproperty ?\(.{0,60}passwordhash'}
   backup: {Command|re: '^(exec\w* )?[\w.]*xp_\w+ n?\\\\(10|172|192)\.[\d.]+\\[^ ;]*backup[^;]*$'}
   condition: statement and not backup
 ---

@@ -31,6 +31,7 @@ detection:
       \windows\fonts\, \windows\debug\]
   - Command|re: '^([a-z]:|\S*\\programdata|\S*\\appdata\\(roaming|local)|%appdata%)\\[^\\ ]+( [-/]|$)'
   - Command|re: '(rundll32|regsvr32|wscript|cscript|powershell|cmd) .{0,80}(\\appdata\\|%appdata%|\\programdata\\[^\\]+$)'
+  - {Command|re: '^[a-z]:\\(windows|programdata\\\S+|users\\\S+)\\(svchost|lsass|csrss|winlogon|services|dllhost)( |$)|^\\\\\d+\.\d+\.\d+\.\d+\\'}
   shell:
   - Command|re: '^(\S*\\)?(cmd|powershell|pwsh)$'
   - Command|re: '^(\S*\\)?cmd .{0,10}/[ck] '
@@ -38,10 +39,14 @@ detection:
   - {Task|startswith: \microsoft\windows\, Command|contains: [\users\, \programdata\]}
   - {Command|re: '^(\S*\\)?(regsvr32|certutil|bitsadmin|msbuild|installutil|regasm|pcalua|whoami)( |$)'}
   - {Command|re: '^(\S*\\)?rundll32 [a-z]:\\([^wp]|programdata)'}
-  managed: {Command|re: '^((\S*\\)?(cmd|powershell|pwsh|[wc]script) ([-/]\S+ (hidden |bypass |unrestricted |remotesigned )?)*)?(& ?)?([a-z]:\\program files|%programfiles|\S*\\microsoft\\windows defender\\platform\\|\S*\\windows\\ccm|\\\\[^\\]+\\(sysvol|netlogon)\\|\S*\\system32\\(silcollector\.cmd|\S*\\disableunusedsmb1\.ps1))[^&|;]*$'}
+  - {Task|startswith: \microsoft\windows\, Execution: started, ToolFolder: [null, writable], Command|contains: ':\'}
+  - {TaskContent|contains: <Hidden>true, Tool: [powershell, mshta, wscript, cscript], Task|re: '^\\[^\\]+$'}
+  managed: {Command|re: '^((\S*\\)?(cmd|powershell|pwsh|[wc]script) ([-/]\S+ (hidden |bypass |unrestricted |remotesigned )?)*)?(& ?)?([a-z]:\\program files|%programfiles|\S*\\microsoft\\windows defender\\platform\\|\S*\\windows\\ccm|\\\\[^\\]+\\(sysvol|netlogon)\\|\S*\\system32\\((silcollector|hpatchmontask)\.cmd|\S*\\disableunusedsmb1\.ps1))[^&|;]*$'}
   housekeeping: {Command|re: '^(\S*\\)?cmd /c (shutdown|gpupdate|w32tm|cleanmgr|defrag|msg) [^&|]*$'}
   backup: {Command|re: '^[^&|;]* [d-z]:\\[^&|;]*(backup|备份)[^&|;]*$'}
-  condition: (stray or (shell and not housekeeping and not backup)) and not managed
+  # Windows 7 keeps a task for each installer that it has run again for compatibility.
+  leftover: {fengsui.inventory.kind: task, Task|re: '^\\\{[0-9a-f-]{36}\}$', Command|contains: '\system32\pcalua -a '}
+  condition: (stray or (shell and not housekeeping and not backup)) and not managed and not leftover
 ---
 name: windows-task-privileged
 title: A command scheduled a job as SYSTEM, for every minute, or with the old at
@@ -94,6 +99,7 @@ detection:
   - {DeletedKey|contains: \schedule\taskcache\tree\, DeletedKey|endswith: [\sd, \index]}
   - {Key|contains: \schedule\taskcache\, Key|endswith: [\sd, \index, \actions]}
   - {Command|contains: \taskcache\tree\, Command|re: '(reg delete|remove-itemproperty) .{0,200} ([/-]v|-name) sd\b'}
+  - {EventID: 4698, Hiding: no_descriptor}
   windows: [{Program: [svchost, tiworker, poqexec, setuphost], ProgramFolder: protected}, {ProgramPath: system}]
   condition: changed and not windows
 ---
@@ -156,6 +162,8 @@ detection:
   - ImagePath|re: &bare '^[^\\%. ]+$'
   - ServiceFileName|re: *bare
   - {Command|re: '^(\S*\\system32\\)?(net1?|reg|schtasks|certutil|bitsadmin|wmic|netsh|forfiles|pcalua) '}
+  - {Command|re: '^(\S*\\(system32|syswow64)\\)?(calc|notepad|whoami|sc|curl|tscon|vssadmin|ntdsutil|conhost|msiexec [-/][iq]\S*)( |$)'}
+  - {Command|re: '^[a-z]:\\(windows(\\(system|inf|ime))?|programdata\\\S+)\\(svchost|lsass|csrss|smss|winlogon|services|spoolsv|dllhost)( |$)'}
   # Hardware tools unpack their drivers into temporary folders, and some office programs are installed for one user.
   usual: [{Command|endswith: .sys}, {Command|re: '^\S*\\appdata\\(local|roaming)\\(kingsoft|dingtalk|tencent)\\'}]
   product_folder: {Command|re: '^\S*\\appdata\\(roaming|local)\\[^\\]+\\[^\\]+\\'}
@@ -197,7 +205,13 @@ detection:
   usual_folder: {Value|re: '^"?((([a-z]:\\windows|%systemroot%|%windir%|\\systemroot)\\(system32|syswow64|microsoft\.net)\\)|[a-z]:\\program files|%programfiles|([d-z]:.*|.*\\appdata\\local)\\kingsoft\\)'}
   no_folder: {Value|re: '^[^\\]+$'}
   by_script: [{Program: [reg, powershell, pwsh, wscript, cscript, rundll32]}, {Program: null}]
-  condition: library and (by_script or not (usual_folder or no_folder))
+  # A check also finds the libraries of business software. The rule windows-autostart-unusual reports the unsigned ones.
+  vendor:
+  - fengsui.inventory.provenance: verified
+  - {FinalFolder: null, FinalFile|re: '^[a-z]:\\[^\\]+\\.+\.dll$'}
+  - {FinalFolder: installed}
+  - {FinalFile|re: '\\(programdata|appdata\\\w+)\\(thunder network|tencent|sogou\w*|baidu|360\w+|2345\w+|alibaba)\\.+\.dll$', fengsui.inventory.provenance: null}
+  condition: library and (by_script or not (usual_folder or no_folder or vendor))
 ---
 name: windows-service-failure-command
 title: A service was set to run a command when it fails
@@ -236,7 +250,11 @@ detection:
   - {Command|contains|all: [set-acl, \currentcontrolset\services\], Command|re: 'get-acl .{0,40}\\currentcontrolset\\services\\|set-acl .{0,80}\\services\\'}
   - {Key|contains: \currentcontrolset\services\, Key|endswith: \security\security, Program: [reg, regedit, powershell, pwsh]}
   installer: {ParentKind: installer}
-  condition: changed and not installer
+  # Repair scripts restore the default, in which administrators have all rights and users cannot change or stop the service.
+  default:
+    Command|re: '^sc sdset \w+ d:(\(a;(ci)?;(\w+;;;(sy|ba)|(cc|lc|sw|rp|lo|cr|rc)+;;;(au|iu|su)|cclcswrpwpdtlocrrc;;;pu)\))+(s:(\(au;[\w;]+\))+)?$'
+    Command|contains|all: [';ccdclcswrpwpdtlocrsdrcwdwo;;;ba)', ';;;sy)']
+  condition: changed and not installer and not default
 ---
 name: windows-service-starts-script
 title: The service manager started a shell or a stray program
@@ -255,6 +273,8 @@ detection:
   - Program: [cmd, powershell, pwsh, mshta, wscript, cscript, regsvr32, msbuild]
   - {Program: rundll32, Command|contains: [\users\, \programdata\, \temp\]}
   - Image|contains: [\Users\Public\, \Desktop\, \Downloads\, \Windows\Tasks\, \ADMIN$\]
+  - {Program: [conhost, forfiles, psexec, runas, wmic], Tools: [cmd, powershell, pwsh, wscript, cscript, mshta, rundll32, regsvr32]}
+  - {Program: [net, net1, reg, schtasks, certutil, bitsadmin, netsh, whoami, vssadmin, ntdsutil], ProgramFolder: system}
   installed: {Command|contains: \program files}
   # Portable remote control programs register themselves where they lie. The rule windows-remote-control reports them.
   portable: {Program: ['todesk*', 'sunlogin*', 'anydesk*', 'rustdesk*'], ProgramFolder: [downloads, desktop, user_temp]}
@@ -275,10 +295,13 @@ detection:
   started:
   - Program: [mshta, regsvr32, certutil, bitsadmin, msbuild, whoami]
   - Image|contains: &folders [\Users\Public\, \Windows\Tasks\, \PerfLogs\]
-  - {Program: [cmd, powershell, wscript, cscript, rundll32], Command|contains: [\users\public\, \windows\tasks\, \appdata\local\temp\]}
+  - {Tools: [cmd, powershell, wscript, cscript, rundll32], Command|contains: [\users\public\, \windows\tasks\, \appdata\local\temp\]}
   process: {Activity: process_creation}
-  scheduler_log: {Channel|contains: TaskScheduler, EventID: 200}
-  action: [{ActionName|contains: *folders}, {ActionName|endswith: [mshta.exe, regsvr32.exe, certutil.exe, bitsadmin.exe]}]
+  scheduler_log: {Channel|contains: TaskScheduler, EventID: [129, 200, 201]}
+  action:
+  - {ActionName|contains: *folders}
+  - {ActionName|endswith: [mshta.exe, regsvr32.exe, certutil.exe, bitsadmin.exe]}
+  - {winlog.event_data.Path|contains: *folders}
   condition: (process and scheduler and started) or (scheduler_log and action)
 ---
 name: windows-base-task-registered

@@ -93,6 +93,10 @@ detection:
   - Command|re: 'start-bitstransfer .{0,200}(-notifycmdline |\\users\\public\\)'
   - {Tool: start-bitstransfer, CommandSource: process, ArgumentFolder: [user_temp, windows_temp, app_data, program_data]}
   - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 16403, RemoteName|endswith: [.ps1, .vbs, .hta, .bat, .scr, .sct]}
+  - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: [60, 61], url|endswith: [.ps1, .vbs, .hta, .bat, .scr, .sct]}
+  - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: [59, 60, 61], url|contains: &drops [//pastebin.com/, //transfer.sh/,
+      .discordapp.com/attachments/, .trycloudflare.com/, .ngrok, //raw.githubusercontent.com/]}
+  - {Provider_Name: Microsoft-Windows-Bits-Client, EventID: 16403, RemoteName|contains: *drops}
   configuration_manager:
   - {url|contains: [SMS_DP_, /SMS_MP/]}
   - {RemoteName|contains: [SMS_DP_, /SMS_MP/]}
@@ -164,6 +168,7 @@ detection:
   - {Command|re: '^rundll32 [^,]+\.dll ?, ?(#\d+|startw)$', ParentKind: [shell, script_host, office]}
   - {Arguments|re: '(^|,)(dllregisterserver|dllinstall|plugininit)$', ParentKind: [shell, script_host, office], ArgumentFolder: [null, writable]}
   - {Command|re: '^rundll32 \\\\[^\\ ]+\\', ParentKind: [shell, script_host, office]}
+  - {Command|re: '^rundll32 ([a-z]:\\(te?mp|perflogs)|%(te?mp|appdata|public)%|\$env:(te?mp|appdata|public))\\[^,]+( ?,| [a-z#])'}
   known: [{Command|contains: zzzzinvokemanagedcustomactionoutofproc, ParentProgram: [msiexec, null]},
       {Command|re: '^rundll32 ([a-z]:\\windows\\system32\\)?(shell32|url\.dll|printui)'}]
   named: {Arguments|re: '^([a-z]:\\[^,]+|[\w.\\-]+)\.\w+,'}
@@ -190,6 +195,7 @@ detection:
   - {Arguments|re: '^\\\\\d+\.\d+\.\d+\.\d+(@\d+|\\(c|admin)\$)\\'}
   - {Arguments|all: [-n, -i], ArgumentFolder: [app_data, user_temp, downloads], ParentKind: [shell, script_host]}
   - {Arguments|re: '^\.\.\\[^\\]+\.\w{4,}$'}
+  - {ArgumentFolder: [windows_temp, app_data, user_temp], ParentKind: [script_host, mail]}
   regsvr32: {Tool: regsvr32}
   condition: regsvr32 and file
 ---
@@ -233,6 +239,8 @@ detection:
   - {ParentProgram: [rundll32, regsvr32], Program: [wermgr, msra, mobsync, nltest, systeminfo, quser]}
   - {ParentProgram: rundll32, Program: cmd, ParentCommandLine|endswith: [rundll32.exe, 'rundll32.exe"']}
   - {ParentProgram: [msbuild, dllhost, gpupdate], Program: [whoami, nltest, quser]}
+  - {ParentProgram: [mshta, hh], Program: [regsvr32, msbuild, installutil, regasm, curl]}
+  - {ParentProgram: mmc, Program: [mshta, regsvr32, bitsadmin, whoami]}
   installed: {Command|contains: \program files}
   # Batch files commonly restart themselves as administrator through mshta, with this argument.
   elevation: {Command|endswith: ' ::'}
@@ -261,6 +269,8 @@ detection:
       QueryName|re: '\.(com|net|org|top|xyz|io|ru|cc)$'}
   - {EventID: 3, Initiated: 'true', Image|endswith: [\certutil.exe, \rundll32.exe, \msbuild.exe, \hh.exe], DestinationPort: [1337, 4443, 4444, 5555,
       6666, 8000]}
+  - {EventID: 22, Image|endswith: [\mshta.exe, \installutil.exe, \odbcconf.exe, \addinprocess32.exe, \aspnet_compiler.exe, \vbc.exe, \scrcons.exe,
+      \wab.exe], QueryName|re: '\.(com|net|org|top|xyz|io|ru|cc)$'}
   directory: {DestinationPort: [53, 88, 135, 389]}
   condition: connected and not directory
 ---
@@ -317,11 +327,13 @@ level: medium
 proves: none
 routine: script
 tags: [attack.t1218.003]
-logsource: {product: windows, category: command}
+logsource: {product: windows, category: activity}
 detection:
   silent: {Tool: cmstp, Arguments: [-s, -su, -au, -ni]}
   installed: {Command|contains: [\program files, \network\connections\cm\]}
-  condition: silent and not installed
+  registered: {Key|contains: \app paths\cmmgr32.exe\, Value|contains: [\users\public\, \temp\]}
+  called: {EventID: 10, CallTrace|contains: \cmlua.dll, TargetProgram: [cmd, powershell, pwsh, mshta, wscript]}
+  condition: (silent and not installed) or registered or called
 ---
 name: windows-xsl-script
 title: A style sheet was used to run a script
@@ -524,4 +536,5 @@ detection:
   program:
   - CommandLine|re|i: '\s.*\s.*\.(exe|dll|ps1|vbs|hta|bat)\b'
   - {CommandSource: process, Arguments|endswith: [.exe, .dll, .ps1, .vbs, .hta, .bat]}
-  condition: tool and program
+  joined: {Tool: copy, Arguments: -b, Command|re: '\.(jpg|png|gif) ?\+ ?\S+ \S+\.(jpg|png|gif)$'}
+  condition: (tool and program) or joined

@@ -229,7 +229,7 @@ func IsDomain(text string) bool {
 // readName returns the host name in a field, or "" if the field is missing or holds an address. Besides domains, it
 // accepts names without a dot.
 func readName(e *event.Event, field event.Name) string {
-	name := strings.TrimSuffix(strings.ToLower(e.Text(field)), ".")
+	name := normalizeName(e.Text(field))
 	if !IsDomain(name) && (len(name) > maxNameBytes || strings.ContainsAny(name, ".:")) {
 		return ""
 	}

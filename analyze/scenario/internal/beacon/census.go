@@ -136,6 +136,35 @@ func (c *Census) recordUse(key censusKey, userHash uint32, at time.Time) usage {
 	return usage{users: len(entry.Users), days: entry.Days, siteDays: c.site.Days, siteHosts: len(c.hosts)}
 }
 
+// minHistoryDays is the number of days after which the census is taken to know the site's usual domains.
+const minHistoryDays = 7
+
+// LookUpName reports whether the site's hosts use the domain of a name, and whether only a few have just begun to.
+// Nothing is new to a site without a history.
+func (c *Census) LookUpName(name string) (isUsed, isNew bool) {
+	name = normalizeName(name)
+	domain := registeredDomain(name)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	entry := c.entries[censusKey{subjectServer, domain}]
+	if entry == nil {
+		return false, false
+	}
+	return true, entry.isRare() && c.site.Days > minHistoryDays && !isServiceName(name, domain)
+}
+
+// IsFamiliarName reports whether a name belongs to a known service, or the site has used it for days or on many hosts.
+func (c *Census) IsFamiliarName(name string) bool {
+	name = normalizeName(name)
+	domain := registeredDomain(name)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	entry := c.entries[censusKey{subjectServer, domain}]
+	return isServiceName(name, domain) || entry != nil && !entry.isRare()
+}
+
+func (e *censusEntry) isRare() bool { return e.Days <= newDays && len(e.Users) < commonHosts }
+
 // addUser renews a user, or adds it if the list has fewer than commonHosts.
 func addUser(users []user, added user) []user {
 	index := slices.IndexFunc(users, func(u user) bool { return u.Hash == added.Hash })

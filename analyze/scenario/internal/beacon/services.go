@@ -81,6 +81,7 @@ type Answers struct {
 	mu sync.Mutex
 	// The services have their own table, so that other answers do not push them out.
 	ofNames, ofServices []answer
+	lastByDomain        []int64          // the time of the latest answer, by findDomainSlot
 	lastByService       map[string]int64 // the time of the latest answer, by domain in serviceDomains
 	first, last         time.Time        // the times of the first and the latest answer
 }
@@ -89,13 +90,20 @@ func findAnswerSlot(address netip.Addr) uint32 {
 	return hashEndpoint(hashSeed, netip.AddrPortFrom(address, 0)) % maxAnswers
 }
 
+// findDomainSlot returns the slot for one address of a domain. The zero address stands for any.
+func findDomainSlot(domain string, address netip.Addr) uint32 {
+	return hashEndpoint(hashBytes(hashSeed, []byte(domain)), netip.AddrPortFrom(address, 0)) % maxAnswers
+}
+
+func normalizeName(name string) string { return strings.TrimSuffix(strings.ToLower(name), ".") }
+
 func isRecent(seconds int64, now time.Time) bool {
 	return now.Sub(time.Unix(seconds, 0)).Abs() < answerTTL
 }
 
 // Record remembers the addresses that a resolver has given for a name.
 func (a *Answers) Record(name string, addresses []netip.Addr, resolver netip.Addr, at time.Time) {
-	name = strings.TrimSuffix(strings.ToLower(name), ".")
+	name = normalizeName(name)
 	// A controller could answer a query for any name with its own address.
 	if !IsDomain(name) || slices.Contains(addresses, resolver) {
 		return
@@ -110,6 +118,7 @@ func (a *Answers) Record(name string, addresses []netip.Addr, resolver netip.Add
 	if a.ofNames == nil {
 		a.ofNames, a.ofServices = make([]answer, maxAnswers), make([]answer, maxAnswers)
 		a.lastByService = map[string]int64{}
+		a.lastByDomain = make([]int64, maxAnswers)
 		a.first = at
 	}
 	a.last = at
@@ -120,6 +129,8 @@ func (a *Answers) Record(name string, addresses []netip.Addr, resolver netip.Add
 	}
 	for _, address := range addresses {
 		table[findAnswerSlot(address)] = answer{address.As16(), at.Unix()}
+		a.lastByDomain[findDomainSlot(domain, address)] = at.Unix()
+		a.lastByDomain[findDomainSlot(domain, netip.Addr{})] = at.Unix()
 	}
 }
 
@@ -152,9 +163,9 @@ var pushPorts = []uint16{1883, 1884, 5222, 5223, 5228, 5671, 8883, 8884, 8886}
 // SupportsName reports whether to believe the name that a client has given for a server, as in a TLS handshake. The
 // client can give any name, so DNS must have given the server's address, unless the sensor may have missed that.
 func (a *Answers) SupportsName(name string, server netip.AddrPort, now time.Time) bool {
-	name = strings.TrimSuffix(strings.ToLower(name), ".")
+	name = normalizeName(name)
 	if a.findOrigin(server.Addr(), now) != originUnknown {
-		return name != ""
+		return name != "" && !a.contradictsName(name, server.Addr(), now)
 	}
 	suffix, isOfRegistry := publicsuffix.PublicSuffix(name)
 	if !IsDomain(name) || !isOfRegistry && !strings.Contains(suffix, ".") {
@@ -169,9 +180,36 @@ func (a *Answers) SupportsName(name string, server netip.AddrPort, now time.Time
 	return (isUsualPort || isServiceName(name, domain)) && !a.hasSeenAllAnswers(now)
 }
 
+// ConfirmsName reports whether DNS has given an address for the domain of a name. Rented names, whose answers are not
+// recorded, need no confirmation.
+func (a *Answers) ConfirmsName(name string, address netip.Addr, now time.Time) bool {
+	name = normalizeName(name)
+	domain := registeredDomain(name)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return isRentedName(name, domain) || a.lastByDomain != nil && isRecent(a.lastByDomain[findDomainSlot(domain, address)], now)
+}
+
+// contradictsName reports whether DNS has given only other addresses for the domain of a name.
+func (a *Answers) contradictsName(name string, address netip.Addr, now time.Time) bool {
+	if !a.hasSeenAllAnswers(now) {
+		return false
+	}
+	domain := registeredDomain(name)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	isResolved := isRecent(a.lastByDomain[findDomainSlot(domain, netip.Addr{})], now)
+	return isResolved && !isRecent(a.lastByDomain[findDomainSlot(domain, address)], now)
+}
+
 // hasSeenAllAnswers reports whether the sensor has seen DNS for as long as programs keep an address.
 func (a *Answers) hasSeenAllAnswers(now time.Time) bool {
 	a.mu.Lock()
 	defer a.mu.Unlock()
 	return a.last.Sub(a.first) >= answerTTL && now.Sub(a.last) < time.Hour
+}
+
+// IsVendorService reports whether a name in lower case leads only to its vendor's own service.
+func IsVendorService(name string) bool {
+	return IsDomain(name) && isServiceName(name, registeredDomain(name))
 }

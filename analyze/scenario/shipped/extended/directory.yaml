@@ -355,12 +355,26 @@ within: 2m
 steps:
 - match: *kerberosRefusal
   bucket: {holds: 4, leak: 5s, distinct: user.name}
-- match:
+- match: &kerberosTicket
     issued:
     - {network.protocol: krb5, fengsui.login.result: success}
     - {winlog.event_id: 4768, event.outcome: success}
     machine: {user.name|endswith: $}
     condition: issued and not machine
+---
+# Tools pause between accounts. A busy gateway can look the same, so the level is lower than that of kerberos-sprayed.
+scenario: kerberos-slow-spray
+title: Kerberos issued a ticket after it had refused five accounts within minutes
+title_zh: Kerberos 在数分钟内拒绝五个账户后签发票据
+stage: credentials
+techniques: [T1110.003]
+by: [source.ip]
+within: 2m
+quiet: 24h
+steps:
+- match: *kerberosRefusal
+  bucket: {holds: 5, leak: 2m, distinct: user.name}
+- match: *kerberosTicket
 ---
 scenario: kerberos-enumeration
 title: A host asked for the tickets of many accounts

@@ -10,18 +10,15 @@ steps:
 - match:
     udp: {network.transport: udp}
     unanswered: [{destination.packets: 0}, {tags: unreachable}]
-    # Resolvers, browsers, calls, traceroute and peer-to-peer programs leave many datagrams unanswered on these ports.
-    # A scanner cannot move to one of them, because the service that it looks for fixes the port.
+    # No client needs many servers of these services, which amplify floods, so answered probes count too.
+    amplifier: {destination.port: [17, 19, 1900, 3702, 11211], destination.packets|gte: 1}
+    # Resolvers and peer-to-peer programs leave many datagrams unanswered.
     usual:
     - {destination.port: 53, network.protocol: dns}
     - {destination.port: 53, fengsui.flow.id: null} # a firewall's log does not show the content
-    - destination.port: [443, 3478, 4672, 15000, 17788, 30303, 41641, 51413]
-    - {destination.port|gte: 6881, destination.port|lte: 6999}
-    - {destination.port|gte: 27015, destination.port|lte: 27050}
-    - {destination.port|gte: 33434, destination.port|lte: 33534}
     - network.protocol: bittorrent-dht
     query: {dns.type: query, destination.port: 53}
     # A resolver asks only its few forwarders for recursion, and no server for its version (class CHAOS) or status.
     probing: [{dns.header_flags: RD}, {dns.question.class: '3'}, {dns.op_code: STATUS}]
-    condition: udp and ((unanswered and not usual) or (query and probing))
+    condition: udp and ((unanswered and not usual) or amplifier or (query and probing))
   sweep: udp

@@ -114,9 +114,10 @@ by: [destination.ip, destination.port]
 quiet: 168h
 steps:
 - match:
-    driven: &driven {fengsui.tunnel.sign: [driven, standby], destination.domain: null}
+    driven: {fengsui.tunnel.sign: [driven, standby]}
     industrial: *industrial
     condition: driven and not industrial
+  request: unproven-name
   direction: internal
 ---
 # An intruder can imitate the frames, so each new centre stays on record, and tunnel-pivot counts its connections.
@@ -129,10 +130,24 @@ by: [source.ip]
 quiet: 24h
 steps:
 - match:
-    driven: *driven
+    driven: &driven {fengsui.tunnel.sign: [driven, standby], destination.domain: null}
     industrial: *industrial
     condition: driven and industrial
   habit: {of: destination.ip, learn_days: 0}
+---
+# Every name is unfamiliar to a new site, so this accuses no host, and reports each server once a week.
+scenario: remote-driven-unfamiliar
+title: An outside server with an unfamiliar name drives a connection
+title_zh: 主机连接陌生域名后受对端驱动
+level: medium
+stage: control
+techniques: [T1572, T1219]
+by: [destination.ip]
+quiet: 168h
+steps:
+- match: {fengsui.tunnel.sign: driven, destination.domain|exists: true}
+  request: unfamiliar-name
+  direction: outbound
 ---
 scenario: remote-driven-named
 title: A named outside service drives a connection that a host opened

@@ -139,7 +139,7 @@ func (o *office) attackDomain(name string, n int) {
 		o.every(slow/50, 6, func(i int) {
 			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, "wrong_password", event.UserName, person(i))
 		})
-	case "kerberos-sprayed":
+	case "kerberos-sprayed", "kerberos-slow-spray":
 		results := []string{"unknown_user", "wrong_password", "unknown_user", "unknown_user", "wrong_password", "success"}
 		o.every(slow/50, len(results), func(i int) {
 			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, results[i], event.UserName, person(i))

@@ -153,7 +153,8 @@ func (o *office) attack(name string, n int) {
 			o.resolve(me, o.text(pick(hex, letters+"234567"), 60-5*n)+".t.example.org", "127.0.0.1")
 		})
 	case "reverse-tunnel", "protocol-tunnel", "web-tunnel", "multiplexed-tunnel", "encrypted-socks", "shell-commands",
-		"remote-driven", "remote-driven-inside", "remote-driven-named", "opaque-connection", "tunnel-pivot", "icmp-tunnel":
+		"remote-driven", "remote-driven-inside", "remote-driven-named", "remote-driven-unfamiliar",
+		"opaque-connection", "tunnel-pivot", "icmp-tunnel":
 		o.attackByTunnel(name, n)
 	case "dns-fast-flux":
 		o.every(300, 30-3*n, func(int) { o.resolve(me, user+".example.org", o.anywhere(), o.anywhere(), o.anywhere()) })

@@ -131,7 +131,7 @@ func (t *tunnelTraffic) write(name string, n int) {
 			t.down("ls\n")
 			t.up("index.php\n")
 		}
-	case "remote-driven-named":
+	case "remote-driven-named", "remote-driven-unfamiliar":
 		const upgrade = "Upgrade: websocket\r\nConnection: Upgrade\r\n\r\n"
 		t.up("GET / HTTP/1.1\r\nHost: relay.example.org\r\n" + upgrade)
 		t.down("HTTP/1.1 101 Switching Protocols\r\n" + upgrade)
