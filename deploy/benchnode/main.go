@@ -1,12 +1,13 @@
 //go:build linux
 
 // Command benchnode compares a whole node with `fengsui detect` and Suricata. The programs that it compares are called
-// contestants. It runs the built programs as subprocesses and prints Markdown. `make bench-node` runs it.
+// contestants. It runs the built programs as subprocesses and prints Markdown. `make bench NAME=node` runs it.
 //
 // The flag -parts selects the measurements. The part "replay" measures the CPU time for a replayed capture. The part
 // "live" finds the highest rate of live traffic without loss, and "cpu" measures the CPU time at a fixed rate. The part
 // "logs" measures the way of syslog lines into the event store. The part "restart" measures the gap in inspection, and
-// "commands" the CPU time of short commands. The part "county" runs a node under a limit on memory.
+// "commands" the CPU time of short commands. The part "county" runs a node under a limit on memory. The part
+// "stages" profiles a replay for serial work, and must run in the checkout from which the program was built.
 //
 // The part "soak" (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
 // growing.
@@ -56,6 +57,8 @@ type bench struct {
 	crowdsecRoot         string    // Debian's unpacked package, or ""
 	earlier              string    // the program of an earlier release, or ""
 	countyLength         time.Duration
+	profileLength        time.Duration
+	profileDir           string  // where profiles are kept, or ""
 	cgroup               *cgroup // for the nodes that are started; nil for no limit
 	dir                  string
 	soak                 soakOptions
@@ -76,7 +79,7 @@ func run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	sendsPackets := slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" })
+	sendsPackets := slices.ContainsFunc(b.parts, func(part string) bool { return part != "replay" && part != "stages" })
 	if sendsPackets && os.Getenv(inNamespaceEnv) == "" {
 		return runInNamespace(ctx)
 	}
@@ -106,7 +109,7 @@ func run(ctx context.Context) error {
 		model, runtime.NumCPU(), filepath.Base(b.pcap), filepath.Base(b.rules), b.workers, b.rounds)
 	measurements := map[string]func(context.Context) error{
 		"replay": b.replay, "live": b.live, "cpu": b.fixedRate, "logs": b.logs,
-		"restart": b.restart, "commands": b.commands, "county": b.county,
+		"restart": b.restart, "commands": b.commands, "county": b.county, "stages": b.stages,
 	}
 	for _, part := range b.parts {
 		if err := measurements[part](ctx); err != nil {
@@ -126,6 +129,8 @@ func readFlags() (*bench, error) {
 	flag.StringVar(&b.crowdsecRoot, "crowdsec", "", "Debian's unpacked package of CrowdSec, for the part logs")
 	flag.StringVar(&b.earlier, "earlier", "", "the program of an earlier release, for the part commands")
 	flag.DurationVar(&b.countyLength, "county", time.Hour, "length of the part county")
+	flag.DurationVar(&b.profileLength, "profile", 30*time.Second, "length of the profiles in the part stages, up to 1m")
+	flag.StringVar(&b.profileDir, "profiles", "", "a directory in which the part stages keeps its profiles")
 	flag.IntVar(&b.rounds, "rounds", 5, "how often each contestant is measured")
 	flag.IntVar(&b.workers, "workers", 1, "packet threads of each contestant on a live link")
 	flag.DurationVar(&b.hold, "hold", 20*time.Second, "how long each live rate is held")
@@ -153,7 +158,8 @@ func readFlags() (*bench, error) {
 		return nil, errors.New("-soak is at least 20s, -rate 100 and -slack 1, and the part soak runs alone")
 	}
 	var errs [2]error
-	b.parts, errs[0] = parseChoices("parts", *parts, []string{"replay", "live", "cpu", "logs", "restart", "commands", "county", "soak"})
+	allParts := []string{"replay", "stages", "live", "cpu", "logs", "restart", "commands", "county", "soak"}
+	b.parts, errs[0] = parseChoices("parts", *parts, allParts)
 	b.contestants, errs[1] = parseChoices("contestants", *contestants, all)
 	err := errors.Join(errs[:]...)
 	// Make each path absolute and check that it exists. The first error ends the checks.
@@ -222,12 +228,16 @@ func formatSpread(format string, values []float64) string {
 	if len(values) == 0 {
 		return ""
 	}
-	sorted := slices.Sorted(slices.Values(values))
-	median := (sorted[len(sorted)/2] + sorted[(len(sorted)-1)/2]) / 2
-	if sorted[0] == sorted[len(sorted)-1] {
-		return fmt.Sprintf(format, median)
+	lowest, highest := slices.Min(values), slices.Max(values)
+	if lowest == highest {
+		return fmt.Sprintf(format, lowest)
 	}
-	return fmt.Sprintf(format+" ("+format+"–"+format+")", median, sorted[0], sorted[len(sorted)-1])
+	return fmt.Sprintf(format+" ("+format+"–"+format+")", computeMedian(values), lowest, highest)
+}
+
+func computeMedian(values []float64) float64 {
+	sorted := slices.Sorted(slices.Values(values))
+	return (sorted[len(sorted)/2] + sorted[(len(sorted)-1)/2]) / 2
 }
 
 // divideRounds divides two series round by round. It returns nil if either was not measured.

@@ -1,4 +1,4 @@
-// Package workload is the benchmark that Fengsui and comparable systems run for `make bench-peers`. Each gets the same
+// Package workload is the benchmark that Fengsui and comparable systems run for `make bench NAME=peers`. Each gets the same
 // records, rates and measurements.
 //
 // Each system under test runs one [RunConfig] in its own process, with all its servers, its sender and its receiver, so

@@ -1,6 +1,7 @@
 package gctune
 
 import (
+	"math"
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
@@ -49,12 +50,20 @@ func (a Adaptive) Install() { (&gcSentinel{pace: a}).afterCollection() }
 
 // afterCollection sets the GC percentage for the next collection, and creates the next sentinel.
 func (s *gcSentinel) afterCollection() {
-	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}}
+	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/scan/globals:bytes"}}
 	metrics.Read(heap)
 	liveBytes, totalAllocated := heap[0].Value.Uint64(), heap[1].Value.Uint64()
 	next, cycleAllocated := s.beginCycle(totalAllocated)
-	debug.SetGCPercent(s.pace.percent(liveBytes, cycleAllocated, next.began.Sub(s.began)))
+	percent := s.pace.percent(liveBytes, cycleAllocated, next.began.Sub(s.began))
+	debug.SetGCPercent(discountGlobals(percent, liveBytes, heap[2].Value.Uint64()))
 	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
+}
+
+// discountGlobals lowers a percentage of the live heap, because Go applies it to the global variables too. The tables
+// of gopacket are larger than the heap of an idle engine.
+func discountGlobals(percent int, live, globals uint64) int {
+	live = max(live, minLiveHeapBytes)
+	return int(math.Ceil(float64(percent) * float64(live) / float64(live+globals)))
 }
 
 // beginCycle returns the sentinel of the next cycle, and the allocations of this cycle that count.

@@ -53,3 +53,9 @@ func TestOnlyAllocationsForEventsRaiseThePace(t *testing.T) {
 		}
 	}
 }
+
+func TestGlobalsDoNotRaiseTheHeapGoal(t *testing.T) {
+	if got := discountGlobals(3200, 4<<20, 6<<20); got != 1280 {
+		t.Errorf("got %d %% of 10 MiB, want 1280 %%, which is 128 MiB", got)
+	}
+}

@@ -1,6 +1,7 @@
 package lwwstore
 
 import (
+	"reflect"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -28,10 +29,10 @@ var ErrFull = observation.ErrFull
 // collection as unknown: it replicates the items to the sites above, and expires them after fallbackTTL.
 func NewCollection[T any](s *Store, opts Options) *Collection[T] {
 	s.registry.setOptions(opts)
-	c := &untypedCollection{store: s, opts: opts}
+	c := &untypedCollection{store: s, opts: opts, valueType: reflect.TypeFor[T]()}
 	watch := func(skippedOrigin identity.Site, notify func(Item[T])) error {
 		return c.watch(skippedOrigin, func(e entry, isChange bool) {
-			if it := decodeItem[T](c, e); isChange || !it.Deleted {
+			if it := takeItem[T](c, e); isChange || !it.Deleted {
 				notify(it)
 			}
 		})

@@ -106,6 +106,10 @@ func (s *Store) priorityOf(ev *evictor, c *candidate) Priority {
 // writeEvicting writes list in batches, and evicts after each batch. If a batch fails with ErrFull, it continues with
 // the next one and returns that error at the end.
 func (s *Store) writeEvicting(ev *evictor, list []entry) (fullErr error) {
+	if len(list) > evictBatchSize {
+		// In the order of the file, each batch rewrites only its own part of the pages.
+		slices.SortFunc(list, func(a, b entry) int { return bytes.Compare(a.prepared.diskKey, b.prepared.diskKey) })
+	}
 	for batch := range slices.Chunk(list, evictBatchSize) {
 		// The nil peer marks a local write, as opposed to one that was replicated from another node.
 		if err := s.write(batch, nil); errors.Is(err, ErrFull) {

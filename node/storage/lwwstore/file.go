@@ -185,8 +185,9 @@ func (s *Store) Close() error {
 type tables struct {
 	items, log, counters, peers *bbolt.Bucket
 
-	cutoffs    map[itemKey]int64 // cache of the cutoffs read so far
-	bytesAdded *[2]int64         // bytes that the transaction adds to the totals, indexed by ownSite and sitesBelow
+	cutoffs         map[itemKey]int64 // cache of the cutoffs read so far
+	changedCounters map[string]int64  // their new values, until saveCounters writes them
+	bytesAdded      *[2]int64         // bytes that the transaction adds to the totals, indexed by ownSite and sitesBelow
 }
 
 func tablesOf(tx *bbolt.Tx) tables {
@@ -232,8 +233,12 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 	var t tables
 	if err := s.file.Load().db.Update(func(tx *bbolt.Tx) (err error) {
 		t = tablesOf(tx)
+		t.changedCounters = map[string]int64{}
 		changed, err = change(t)
-		return err
+		if err != nil {
+			return err
+		}
+		return t.saveCounters()
 	}); err != nil {
 		return fmt.Errorf("write to %s: %w", s.cfg.Path, err)
 	}
@@ -250,7 +255,12 @@ func (s *Store) update(change func(tables) ([]entry, error)) error {
 func (s *Store) apply(list []entry, from *peerCursor, now time.Time) (refused int, err error) {
 	err = s.update(func(t tables) (stored []entry, _ error) {
 		for _, e := range list {
-			diskKey := s.encryptKey(e.itemKey)
+			var diskKey []byte
+			if e.prepared != nil {
+				diskKey = e.prepared.diskKey
+			} else {
+				diskKey = s.encryptKey(e.itemKey)
+			}
 			old := row(t.items.Get(diskKey))
 			at, accepted := s.timestampToStore(t, e, old, from, now)
 			if !accepted {
@@ -357,6 +367,9 @@ func (s *Store) isNewer(e entry, diskKey []byte, old row) bool {
 func (s *Store) encodeRow(e entry, diskKey []byte, changeNumber uint64, arrived time.Time) row {
 	r := binary.BigEndian.AppendUint64(encodeUint64(changeNumber), uint64(e.at))
 	r = append(binary.BigEndian.AppendUint64(r, uint64(arrived.UnixNano())), boolByte(e.replicateUp))
+	if p := e.prepared; p != nil {
+		return append(binary.BigEndian.AppendUint32(r, p.memoryBytes), p.encrypted...)
+	}
 	r = binary.BigEndian.AppendUint32(r, uint32(estimateMemory(e.compressed)))
 	if e.isTombstone() {
 		return r
@@ -377,16 +390,26 @@ func (s *Store) decodeRow(diskKey []byte, r row) entry {
 }
 
 func (t tables) counter(name []byte) int64 {
-	n, _ := binary.Varint(t.counters.Get(name))
+	n, isChanged := t.changedCounters[string(name)]
+	if !isChanged {
+		n, _ = binary.Varint(t.counters.Get(name))
+	}
 	return n
 }
 
-func (t tables) addToCounter(name []byte, n int64) error {
-	n += t.counter(name)
-	if n == 0 {
-		return t.counters.Delete(name)
+func (t tables) addToCounter(name []byte, n int64) {
+	t.changedCounters[string(name)] = t.counter(name) + n
+}
+
+func (t tables) saveCounters() (err error) {
+	for name, n := range t.changedCounters {
+		if n == 0 {
+			err = errors.Join(err, t.counters.Delete([]byte(name)))
+		} else {
+			err = errors.Join(err, t.counters.Put([]byte(name), binary.AppendVarint(nil, n)))
+		}
 	}
-	return t.counters.Put(name, binary.AppendVarint(nil, n))
+	return err
 }
 
 // replace replaces the row old with r, and updates the quota counters and the change log. old is nil for a new item,
@@ -394,10 +417,10 @@ func (t tables) addToCounter(name []byte, n int64) error {
 func (s *Store) replace(t tables, key itemKey, diskKey []byte, old, r row) (err error) {
 	t.bytesAdded[s.totalsIndex(key.origin)] += usageOf(key, r).minus(usageOf(key, old)).Bytes
 	for _, c := range s.charges(key, old, r) {
-		err = errors.Join(err, t.addToCounter([]byte(c.counterKey), c.amount))
+		t.addToCounter([]byte(c.counterKey), c.amount)
 	}
 	if old != nil {
-		err = errors.Join(err, t.log.Delete(old.changeNumber()))
+		err = t.log.Delete(old.changeNumber())
 	}
 	if r == nil {
 		return errors.Join(err, t.items.Delete(diskKey), t.replaceRelayInfo(diskKey, nil))

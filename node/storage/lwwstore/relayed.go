@@ -3,7 +3,6 @@ package lwwstore
 import (
 	"bytes"
 	"encoding/binary"
-	"errors"
 
 	"fengsui/gmcrypto/identity"
 )
@@ -124,13 +123,14 @@ func (t tables) replaceRelayInfo(diskKey []byte, info relayInfo) error {
 	}
 	if old != nil {
 		payer, _ := old.payerAndProof()
-		err = t.addToCounter(subtreeCounter(payer), -old.chargedBytes())
+		t.addToCounter(subtreeCounter(payer), -old.chargedBytes())
 	}
 	if info == nil {
-		return errors.Join(err, b.Delete(diskKey))
+		return b.Delete(diskKey)
 	}
 	payer, _ := info.payerAndProof()
-	return errors.Join(err, t.addToCounter(subtreeCounter(payer), info.chargedBytes()), b.Put(diskKey, info))
+	t.addToCounter(subtreeCounter(payer), info.chargedBytes())
+	return b.Put(diskKey, info)
 }
 
 // decodeRowWithProof is like decodeRow, but also loads the row's proof.

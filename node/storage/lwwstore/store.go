@@ -99,6 +99,8 @@ type entry struct {
 	replicateUp bool
 	compressed  []byte // compressed JSON; empty for a deletion
 
+	prepared *preparedEntry // nil unless the entry is from prepareEntries
+
 	proof     []byte // the origin's signature; nil if unsigned
 	signedAt  int64  // the timestamp that proof covers; later than at if a site above has lowered at (see maxClockSkew)
 	unchanged bool   // the value is the same and only the proof or the time is new, so watchers are not notified

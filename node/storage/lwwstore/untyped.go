@@ -6,7 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"slices"
-	"strings"
+	"sync/atomic"
 
 	"github.com/klauspost/compress/s2"
 
@@ -15,8 +15,10 @@ import (
 
 // untypedCollection implements [Collection]. In its comments, T is the collection's type of values.
 type untypedCollection struct {
-	store *Store
-	opts  Options
+	store     *Store
+	opts      Options
+	valueType reflect.Type // T
+	isWatched atomic.Bool  // for the writes of this site
 }
 
 func (c *untypedCollection) put(key string, value any) error {
@@ -25,16 +27,9 @@ func (c *untypedCollection) put(key string, value any) error {
 
 // putAll writes values, which is a map with strings as keys.
 func (c *untypedCollection) putAll(values any) error {
-	byKey := reflect.ValueOf(values)
-	keys := byKey.MapKeys()
-	slices.SortFunc(keys, func(a, b reflect.Value) int { return strings.Compare(a.String(), b.String()) })
-	list := make([]entry, len(keys))
-	for i, key := range keys {
-		compressed, err := c.encode(key.String(), byKey.MapIndex(key).Interface())
-		if err != nil {
-			return err
-		}
-		list[i] = c.ownEntry(key.String(), compressed)
+	list, err := c.prepareEntries(reflect.ValueOf(values))
+	if err != nil {
+		return err
 	}
 	if ev := c.store.registry.evictor(c.opts.Name); ev != nil {
 		return c.store.writeEvicting(ev, list)
@@ -122,6 +117,9 @@ func (c *untypedCollection) each(origin identity.Site, prefix string, yield func
 // writers for only one item at a time, because a large collection takes many seconds to read.
 func (c *untypedCollection) watch(skippedOrigin identity.Site, notify func(e entry, isChange bool)) error {
 	s := c.store
+	if skippedOrigin != s.cfg.Site {
+		c.isWatched.Store(true)
+	}
 	changedMeanwhile := map[itemKey]bool{} // nil once the existing items have been passed; guarded by writeMu
 	s.writeMu.Lock()
 	s.watchers[c.opts.Name] = append(s.watchers[c.opts.Name], func(e entry) {

@@ -73,3 +73,22 @@ func TestAWatcherThatStartsAmidWritesSeesEachValueOnceAndEndsWithTheNewest(t *te
 		t.Errorf("the watcher has %d items, and they differ from the %d stored", len(got), len(want))
 	}
 }
+
+func TestEachWatcherOfALargeWriteGetsItsOwnCopy(t *testing.T) {
+	c := lwwstore.NewCollection[[]int](lwwstoretest.New(t, "440106"), seenKind)
+	var sums [2]int
+	for i := range sums {
+		must(t, c.Watch(func(item lwwstore.Item[[]int]) {
+			sums[i] += item.Value[0]
+			item.Value[0] = 0
+		}))
+	}
+	values := map[string][]int{}
+	for i := range 100 {
+		values[fmt.Sprint(i)] = []int{i}
+	}
+	must(t, c.PutAll(values))
+	if want := [2]int{4950, 4950}; sums != want || values["7"][0] != 7 {
+		t.Errorf("got the sums %v and the writer's value %v, want %v and 7", sums, values["7"], want)
+	}
+}

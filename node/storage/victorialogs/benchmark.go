@@ -16,7 +16,7 @@ import (
 
 // EncodeInsert returns the request body that Insert would send for a batch.
 func (s *Store) EncodeInsert(c event.Class, b *event.Batch) []byte {
-	r := s.clients[c].encode(b)
+	r := s.clients[c].encodeRange(b, 0, b.Len())
 	defer s.clients[c].encoders.Put(r)
 	return bytes.Clone(r.bytes)
 }

@@ -9,7 +9,6 @@ import (
 	"net"
 	"net/http"
 	"net/url"
-	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -35,9 +34,6 @@ func (e *QueryError) Error() string { return e.Text }
 
 // maxResponseBytes limits the size of a response that is not streamed.
 const maxResponseBytes = 64 << 20
-
-// maxPreallocBytes limits the buffer that is preallocated for the rows of a batch.
-const maxPreallocBytes = 16 << 20
 
 // client sends requests to the engine (the VictoriaLogs process or cluster) that stores one class of events, such as
 // alerts, logs or traffic.
@@ -164,60 +160,6 @@ func (c *client) callAndDiscard(ctx context.Context, path string, form url.Value
 	}
 	_, _ = io.Copy(io.Discard, io.LimitReader(respBody, maxResponseBytes)) // so that the connection can be reused
 	return respBody.Close()
-}
-
-// insertPath returns the URL path for inserts. An embedded engine has an endpoint that gathers rows into full blocks; a
-// cluster has only the standard one.
-func (c *client) insertPath() string {
-	if c.proc != nil {
-		return "/insert/blocks"
-	}
-	return "/internal/insert"
-}
-
-// encode encodes a batch as rows. The caller returns the encoder to the pool.
-func (c *client) encode(b *event.Batch) *rowEncoder {
-	encoder := c.encoders.Get().(*rowEncoder)
-	encoder.reset(time.Now(), c.class.currentRetention())
-	// If the system clock may have jumped, also accept event times near the time that it was expected to show. A nil
-	// clock guard counts as trusted.
-	if !c.clock.Trusted() {
-		encoder.acceptTimesNear(c.clock.Status().Expected, c.class.currentRetention())
-	}
-	// Preallocate, because the pool may have dropped the buffer, and growing it stepwise would copy it five times.
-	encoder.bytes = slices.Grow(encoder.bytes, min(2*b.Size(), maxPreallocBytes))
-	var e event.Event
-	for i := range b.Len() {
-		b.Event(i, &e)
-		encoder.add(&e)
-	}
-	return encoder
-}
-
-// Insert sends a batch to the engine. On success the engine has accepted the whole batch. After an error, the caller
-// must not assume that any of it was stored.
-func (s *Store) Insert(ctx context.Context, class event.Class, b *event.Batch) error {
-	cl := s.clients[class]
-	if s.quota.isFull() {
-		return fmt.Errorf("%s: %w", cl.class.name, ErrFull)
-	}
-	encoder := cl.encode(b)
-	defer cl.encoders.Put(encoder)
-	if len(encoder.bytes) == 0 {
-		return nil
-	}
-	form := url.Values{"version": {protocolVersion}}
-	// Ask the engine to write alerts in order, so that a crash can lose only the newest ones. The component that copies
-	// alerts into the store relies on this: after a crash, it looks for missing alerts only near the newest stored
-	// alert.
-	if class == event.ClassAlert && cl.proc != nil {
-		form.Set("ordered", "1")
-	}
-	if err := cl.callAndDiscard(ctx, cl.insertPath(), form, encoder.bytes); err != nil {
-		cl.refusedInserts.Add(1)
-		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
-	}
-	return nil
 }
 
 // Flush makes all inserted rows visible to queries. Without Flush, that takes a second.

@@ -189,7 +189,7 @@ func benchmarkValueLists(b *testing.B, s *victorialogs.Store) {
 	}
 }
 
-// BenchmarkSearch times what a search does: the count, the newest 100 rows, and lists of values. See make bench-search.
+// BenchmarkSearch times what a search does: the count, the newest 100 rows, and lists of values. See make bench NAME=search.
 func BenchmarkSearch(b *testing.B) {
 	lines, err := strconv.Atoi(cmp.Or(os.Getenv("FENGSUI_SEARCH_LINES"), "100000"))
 	if err != nil {

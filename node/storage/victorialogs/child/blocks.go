@@ -2,11 +2,8 @@ package child
 
 import (
 	"fmt"
-	"slices"
 	"sync"
 	"time"
-
-	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
 )
 
 const (
@@ -30,18 +27,14 @@ const (
 // Without this buffer, the engine makes a part from the latest rows, in which every stream has a short block. That is
 // expensive: each merge decodes, tokenizes and compresses short blocks again, whereas it only copies full ones.
 type blockBuffer struct {
-	storePart  func(*logstorage.LogRows) // makes a searchable part of the rows
-	defaultMsg string
-	maxWait    time.Duration
-	chunkPool  sync.Pool // *[chunkBytes]byte
+	writers *writerPool
+	maxWait time.Duration
 
 	mu            sync.Mutex
 	streams       map[string]*streamRows // by stream tags
 	bufferedBytes int
 	timer         *time.Timer // runs while there are streams
 	closed        bool
-	row           logstorage.InsertRow
-	rows          *logstorage.LogRows // reused while the timer runs, because it grows to several MB
 }
 
 // streamRows are the waiting rows of a stream, encoded as they were sent.
@@ -52,26 +45,18 @@ type streamRows struct {
 	filledBlock bool      // the stream's previous rows filled a block
 }
 
-func newBlockBuffer(store func(*logstorage.LogRows), defaultMsg string, age time.Duration) *blockBuffer {
-	b := &blockBuffer{storePart: store, defaultMsg: defaultMsg, maxWait: age, streams: map[string]*streamRows{}}
-	b.chunkPool.New = func() any { return new([chunkBytes]byte) }
-	return b
+func newBlockBuffer(writers *writerPool, age time.Duration) *blockBuffer {
+	return &blockBuffer{writers: writers, maxWait: age, streams: map[string]*streamRows{}}
 }
 
 // add buffers the rows of a request. If a row is malformed, the rows before it stay buffered. If ordered is set, a full
 // block also flushes all other streams, so that the block does not get ahead of their older rows.
-//
-// If all rows are well-formed, add calls confirm before it writes any block, so that the sender can prepare its next
-// request meanwhile. Searches wait until add returns.
-func (b *blockBuffer) add(body []byte, ordered bool, confirm func()) error {
+func (b *blockBuffer) add(body []byte, ordered bool) error {
+	rows, err := b.splitRows(body)
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
 		return errClosed
-	}
-	rows, err := b.splitRows(body)
-	if err == nil {
-		confirm()
 	}
 	now := time.Now()
 	for _, row := range rows {
@@ -92,6 +77,7 @@ func (b *blockBuffer) add(body []byte, ordered bool, confirm func()) error {
 		completedBlock := s.size == 0 // write has just emptied the stream
 		if b.bufferedBytes > maxBufferedBytes || (ordered && completedBlock) {
 			b.flushLocked(func(*streamRows) bool { return true })
+			b.writers.finishWrites()
 		}
 		if b.timer == nil {
 			b.timer = time.AfterFunc(b.maxWait, b.expire)
@@ -111,7 +97,7 @@ func (b *blockBuffer) splitRows(body []byte) ([]measuredRow, error) {
 	const usualRowBytes = 1000
 	rows := make([]measuredRow, 0, len(body)/usualRowBytes+1)
 	for len(body) > 0 {
-		tags, size, rest, ok := measureRow(body, len(b.defaultMsg))
+		tags, size, rest, ok := measureRow(body, len(b.writers.defaultMsg))
 		if !ok {
 			return rows, fmt.Errorf("read row %d: %w", len(rows), errRow)
 		}
@@ -119,21 +105,6 @@ func (b *blockBuffer) splitRows(body []byte) ([]measuredRow, error) {
 		body = rest
 	}
 	return rows, nil
-}
-
-// decodeRow decodes the first row of src, which measureRow has accepted. If the row has no message, it inserts the
-// default message as the first field. That keeps the fields sorted, whereas the engine would append the message.
-func (b *blockBuffer) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
-	rest, err := row.UnmarshalInplace(src)
-	if err != nil {
-		panic(err) // measureRow and the decoder disagree; the journal resends the rows after the restart
-	}
-	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool {
-		return f.Name == messageName || f.Name == ""
-	}) {
-		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: b.defaultMsg})
-	}
-	return rest
 }
 
 // bufferRow copies an encoded row into s. A row never spans two chunks.
@@ -144,7 +115,7 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	}
 	var chunk []byte
 	if len(row) <= chunkBytes {
-		chunk = b.chunkPool.Get().(*[chunkBytes]byte)[:0]
+		chunk = b.writers.chunks.Get().(*[chunkBytes]byte)[:0]
 	}
 	// A row that is larger than chunkBytes gets a newly allocated chunk of its own.
 	chunk = append(chunk, row...)
@@ -152,31 +123,19 @@ func (b *blockBuffer) bufferRow(s *streamRows, row []byte) {
 	b.bufferedBytes = b.bufferedBytes + cap(chunk)
 }
 
-// write makes one part of the rows of some streams, and empties them.
+// write passes the rows of some streams to one writer, and empties the streams.
 func (b *blockBuffer) write(streams ...*streamRows) {
-	if b.rows == nil {
-		b.rows = logstorage.GetLogRows(nil, nil, nil, nil, b.defaultMsg)
-	}
-	rows := b.rows
-	defer rows.ResetKeepSettings()
+	var chunks [][]byte
 	for _, s := range streams {
-		for _, chunk := range s.chunks {
-			for rest := chunk; len(rest) > 0; {
-				rest = b.decodeRow(&b.row, rest)
-				rows.MustAddInsertRow(&b.row)
-			}
-			b.bufferedBytes -= cap(chunk)
-			if cap(chunk) == chunkBytes {
-				b.chunkPool.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
-			}
-		}
-		clear(s.chunks)
-		s.chunks = s.chunks[:0]
+		chunks = append(chunks, s.chunks...)
+		s.chunks = nil
 		s.size = 0
 	}
-	b.row.Reset()
-	if rows.RowsCount() > 0 {
-		b.storePart(rows)
+	for _, chunk := range chunks {
+		b.bufferedBytes -= cap(chunk)
+	}
+	if len(chunks) > 0 {
+		b.writers.startWrite(chunks)
 	}
 }
 
@@ -220,22 +179,25 @@ func (b *blockBuffer) flushOldLocked(now time.Time, age time.Duration) {
 // short block in that time.
 func (b *blockBuffer) beforeSearch() {
 	b.mu.Lock()
-	defer b.mu.Unlock()
 	b.flushOldLocked(time.Now(), maxSearchLag)
+	b.mu.Unlock()
+	b.writers.finishWrites()
 }
 
 // expire writes the rows that have waited long enough.
 func (b *blockBuffer) expire() {
+	b.writeDueRows()
+	b.writers.finishWrites()
+}
+
+// writeDueRows also sets the timer for the other rows.
+func (b *blockBuffer) writeDueRows() {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	now := time.Now()
 	b.flushOldLocked(now, b.maxWait)
 	if len(b.streams) == 0 {
-		if b.rows != nil {
-			logstorage.PutLogRows(b.rows)
-		}
 		b.timer = nil
-		b.rows = nil
 		return
 	}
 	oldest := now
@@ -250,14 +212,16 @@ func (b *blockBuffer) expire() {
 // flush makes every row searchable.
 func (b *blockBuffer) flush() {
 	b.mu.Lock()
-	defer b.mu.Unlock()
 	b.flushLocked(func(*streamRows) bool { return true })
+	b.mu.Unlock()
+	b.writers.finishWrites()
 }
 
 // close flushes the buffer and rejects later rows, so that the storage can be closed.
 func (b *blockBuffer) close() {
 	b.mu.Lock()
-	defer b.mu.Unlock()
 	b.closed = true
 	b.flushLocked(func(*streamRows) bool { return true })
+	b.mu.Unlock()
+	b.writers.finishWrites()
 }

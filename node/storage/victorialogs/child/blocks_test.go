@@ -21,9 +21,21 @@ type partLog struct {
 	mu    sync.Mutex
 	parts []map[string]int // size by stream, as the engine counts
 	rows  []string
+
+	flushedRows int
+	gate        chan struct{} // if set, writes wait until it is closed
 }
 
-func (l *partLog) store(rows *logstorage.LogRows) {
+func (l *partLog) flush() {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	l.flushedRows = len(l.rows)
+}
+
+func (l *partLog) addRows(rows *logstorage.LogRows) {
+	if l.gate != nil {
+		<-l.gate
+	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
 	part := map[string]int{}
@@ -54,7 +66,7 @@ func appendRow(body []byte, stream string, number, size int) []byte {
 func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log partLog
-		b := newBlockBuffer(log.store, "-", BufferAge)
+		b := newBlockBuffer(newWriterPool(&log, "-", 2), BufferAge)
 		var want []string
 		for request := range 30 { // three times BufferAge
 			var body []byte
@@ -66,7 +78,7 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 				body = appendRow(body, stream, request*100+i, size)
 				want = append(want, fmt.Sprint("- ", stream, " ", request*100+i))
 			}
-			if err := b.add(body, false, func() {}); err != nil {
+			if err := b.add(body, false); err != nil {
 				t.Fatal(err)
 			}
 			clear(body) // the caller's again
@@ -92,7 +104,7 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 		if slices.Sort(log.rows); !slices.Equal(log.rows, want) {
 			t.Errorf("%d rows were stored, of %d, or others", len(log.rows), len(want))
 		}
-		if err := b.add(appendRow(nil, "flow", 1, 1), false, func() {}); !errors.Is(err, errClosed) || b.bufferedBytes != 0 {
+		if err := b.add(appendRow(nil, "flow", 1, 1), false); !errors.Is(err, errClosed) || b.bufferedBytes != 0 {
 			t.Errorf("after close: %v, %d bytes held", err, b.bufferedBytes)
 		}
 	})
@@ -101,10 +113,10 @@ func TestBusyStreamsAreStoredInFullBlocks(t *testing.T) {
 func TestNoRowWaitsLongerThanTheBufferAge(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var log partLog
-		b := newBlockBuffer(log.store, "-", BufferAge)
+		b := newBlockBuffer(newWriterPool(&log, "-", 2), BufferAge)
 		add := func(stream string, sizes ...int) {
 			for _, size := range sizes {
-				if err := b.add(appendRow(nil, stream, 1, size), false, func() {}); err != nil {
+				if err := b.add(appendRow(nil, stream, 1, size), false); err != nil {
 					t.Fatal(err)
 				}
 			}
@@ -135,17 +147,17 @@ func TestASearchFindsRowsThatAreASecondOld(t *testing.T) {
 	for _, path := range []string{"/select/logsql/query", "/select/logsql/hits", "/internal/select/query"} {
 		synctest.Test(t, func(t *testing.T) {
 			var log partLog
-			b := newBlockBuffer(log.store, "-", BufferAge)
+			b := newBlockBuffer(newWriterPool(&log, "-", 2), BufferAge)
 			defer b.close()
 			found := 0
-			h := withBlocks(b, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { _, found = log.counts() }))
+			h := withBlocks(b, http.HandlerFunc(func(http.ResponseWriter, *http.Request) { found = log.flushedRows }))
 			ask := func(path string, want int) {
 				t.Helper()
 				if h.ServeHTTP(httptest.NewRecorder(), httptest.NewRequest(http.MethodPost, path, nil)); found != want {
 					t.Errorf("%s found %d rows, want %d", path, found, want)
 				}
 			}
-			if err := b.add(appendRow(nil, "flow", 1, 1), false, func() {}); err != nil {
+			if err := b.add(appendRow(nil, "flow", 1, 1), false); err != nil {
 				t.Fatal(err)
 			}
 			ask(path, 0)
@@ -159,12 +171,15 @@ func TestASearchFindsRowsThatAreASecondOld(t *testing.T) {
 func TestAnOrderedFullBlockOvertakesNoRow(t *testing.T) {
 	for ordered, want := range map[bool]int{false: 2, true: 3} {
 		var log partLog
-		b := newBlockBuffer(log.store, "-", time.Hour)
+		b := newBlockBuffer(newWriterPool(&log, "-", 2), time.Hour)
 		body := appendRow(appendRow(appendRow(nil, "quiet", 1, 1), "busy", 2, blockBytes/2), "busy", 3, blockBytes/2)
-		if err := b.add(appendRow(body, "quiet", 4, 1), ordered, func() {}); err != nil {
+		if err := b.add(appendRow(body, "quiet", 4, 1), ordered); err != nil {
 			t.Fatal(err)
 		}
-		if _, rows := log.counts(); rows != want {
+		if !ordered {
+			b.writers.finishWrites()
+		}
+		if rows := log.flushedRows; rows != want {
 			t.Errorf("ordered %t: %d rows stored, want %d", ordered, rows, want)
 		}
 		b.close()
@@ -173,11 +188,11 @@ func TestAnOrderedFullBlockOvertakesNoRow(t *testing.T) {
 
 func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
 	var log partLog
-	b := newBlockBuffer(log.store, "-", time.Hour)
+	b := newBlockBuffer(newWriterPool(&log, "-", 2), time.Hour)
 	const streams = 2 * maxBufferedBytes / chunkBytes
 	for i := range streams {
 		if err := b.add(appendRow(nil, strconv.Itoa(i), i, 1),
-			false, func() {}); err != nil || b.bufferedBytes > maxBufferedBytes {
+			false); err != nil || b.bufferedBytes > maxBufferedBytes {
 			t.Fatalf("stream %d: %v, %d bytes held", i, err, b.bufferedBytes)
 		}
 	}
@@ -189,9 +204,9 @@ func TestManyStreamsStayWithinTheMemoryLimit(t *testing.T) {
 
 func TestAMalformedRowIsRefusedByNumber(t *testing.T) {
 	var log partLog
-	b := newBlockBuffer(log.store, "-", time.Hour)
+	b := newBlockBuffer(newWriterPool(&log, "-", 2), time.Hour)
 	body := appendRow(appendRow(nil, "flow", 1, 10), "flow", 2, 10)
-	if err := b.add(body[:len(body)-1], false, func() {}); err == nil || !strings.Contains(err.Error(), "row 1") {
+	if err := b.add(body[:len(body)-1], false); err == nil || !strings.Contains(err.Error(), "row 1") {
 		t.Errorf("a request that is cut off: %v", err)
 	}
 	b.close()
@@ -200,26 +215,51 @@ func TestAMalformedRowIsRefusedByNumber(t *testing.T) {
 	}
 }
 
-func TestARequestIsConfirmedBeforeItsBlocksAreWritten(t *testing.T) {
-	var log partLog
-	b := newBlockBuffer(log.store, "-", time.Hour)
-	defer b.close()
-	var partsAtConfirmation []int
-	confirm := func() {
-		parts, _ := log.counts()
-		partsAtConfirmation = append(partsAtConfirmation, parts)
-	}
-	body := appendRow(appendRow(nil, "flow", 1, blockBytes/2), "flow", 2, blockBytes/2)
-	if err := b.add(body, false, confirm); err != nil {
-		t.Fatal(err)
-	}
-	if parts, _ := log.counts(); parts != 1 {
-		t.Errorf("a full block makes %d parts", parts)
-	}
-	if err := b.add(body[:len(body)-1], false, confirm); err == nil {
-		t.Error("a request that is cut off is accepted")
-	}
-	if !slices.Equal(partsAtConfirmation, []int{0}) {
-		t.Errorf("parts at each confirmation: %v, want only one confirmation, before any part", partsAtConfirmation)
-	}
+func TestBlocksAreWrittenSideBySideAndASearchWaitsForThem(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const writers = 3
+		log := partLog{gate: make(chan struct{})}
+		b := newBlockBuffer(newWriterPool(&log, "-", writers), BufferAge)
+		defer b.close()
+		block := appendRow(appendRow(nil, "flow", 1, blockBytes/2), "flow", 2, blockBytes/2)
+		for range writers {
+			if err := b.add(block, false); err != nil {
+				t.Fatal(err)
+			}
+		}
+		found := make(chan int, 1)
+		go func() {
+			b.beforeSearch()
+			found <- log.flushedRows
+		}()
+		synctest.Wait()
+		added := make(chan error, 1)
+		go func() { added <- b.add(block, false) }()
+		synctest.Wait()
+		if len(found)+len(added) > 0 {
+			t.Errorf("got %d searches and %d further blocks while all writers are busy, want none", len(found), len(added))
+		}
+		close(log.gate)
+		if rows, err := <-found, <-added; rows < 2*writers || err != nil {
+			t.Errorf("got %d searchable rows and %v, want at least %d", rows, err, 2*writers)
+		}
+	})
+}
+
+func TestAFullBlockIsFlushedWithinTheBufferAgeOfItsFirstRow(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var log partLog
+		b := newBlockBuffer(newWriterPool(&log, "-", 2), BufferAge)
+		defer b.close()
+		for number := range 2 {
+			if err := b.add(appendRow(nil, "flow", number, blockBytes/2), false); err != nil {
+				t.Fatal(err)
+			}
+			<-time.After(BufferAge / 2)
+		}
+		synctest.Wait()
+		if log.flushedRows != 2 {
+			t.Errorf("got %d flushed rows, want 2", log.flushedRows)
+		}
+	})
 }

@@ -53,7 +53,7 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 		if err == nil {
 			// With the parameter "ordered", a full block also flushes the rows of all other streams, so that it does
 			// not get ahead of older rows. Alerts are sent that way, so that a crash can lose only the newest ones.
-			err = blocks.add(body.Bytes(), r.URL.Query().Has("ordered"), func() { confirmInsert(w) })
+			err = blocks.add(body.Bytes(), r.URL.Query().Has("ordered"))
 		}
 		switch {
 		case errors.Is(err, errClosed):
@@ -64,10 +64,12 @@ func insertHandler(blocks *blockBuffer) http.HandlerFunc {
 	}
 }
 
-// storePart writes the rows immediately as a part, the engine's immutable unit of storage. If they stayed in the
-// engine's own buffer, it would mix them with later rows and split them into different blocks.
-func storePart(rows *logstorage.LogRows) {
-	(&vlstorage.Storage{}).MustAddRows(rows)
+// engineStorage implements rowStorage.
+type engineStorage struct{}
+
+func (engineStorage) addRows(rows *logstorage.LogRows) { (&vlstorage.Storage{}).MustAddRows(rows) }
+
+func (engineStorage) flush() {
 	vlstorage.RequestHandler(discardResponse{}, &http.Request{
 		Method: http.MethodPost,
 		URL:    &url.URL{Path: "/internal/force_flush"},
@@ -82,10 +84,3 @@ type discardResponse struct{}
 func (discardResponse) Header() http.Header         { return http.Header{} }
 func (discardResponse) Write(b []byte) (int, error) { return len(b), nil }
 func (discardResponse) WriteHeader(int)             {}
-
-// confirmInsert sends the complete response while the handler goes on.
-func confirmInsert(w http.ResponseWriter) {
-	w.Header().Set("Content-Length", "0")
-	w.WriteHeader(http.StatusOK)
-	_ = http.NewResponseController(w).Flush() // Otherwise the response leaves when the handler returns.
-}

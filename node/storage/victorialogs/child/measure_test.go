@@ -20,7 +20,7 @@ func measureLikeTheEngine(t *testing.T, src []byte) {
 	if !ok {
 		return
 	}
-	wantRest := (&blockBuffer{defaultMsg: "-"}).decodeRow(&row, src)
+	wantRest := (&writerPool{defaultMsg: "-"}).decodeRow(&row, src)
 	if want := logstorage.EstimatedJSONRowLen(row.Fields); size != want || string(tags) != row.StreamTagsCanonical ||
 		len(rest) != len(wantRest) {
 		t.Fatalf("%q: size %d, tags %q, %d bytes left; want %d, %q, %d", src, size, tags, len(rest), want,

@@ -8,8 +8,10 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"net/http/pprof"
 	"os"
 	"path/filepath"
+	"runtime"
 	"syscall"
 	"time"
 
@@ -61,9 +63,9 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 	}
 	serveErr := make(chan error, 1)
 	// Collect inserted rows into full blocks, which the engine merges more cheaply than short ones. A row waits up to
-	// BufferAge for its block to fill. storePart then writes the block to the engine. DefaultMsgValue is the message
-	// that a row gets if it has none.
-	blocks := newBlockBuffer(storePart, *insertutil.DefaultMsgValue, BufferAge)
+	// BufferAge for its block to fill. DefaultMsgValue is the message that a row gets if it has none.
+	writers := newWriterPool(engineStorage{}, *insertutil.DefaultMsgValue, min(runtime.GOMAXPROCS(0), maxWriters))
+	blocks := newBlockBuffer(writers, BufferAge)
 	defer blocks.close()
 	server.Handler = withBlocks(blocks, server.Handler)
 	go func() { serveErr <- server.Serve(listener) }()
@@ -134,6 +136,7 @@ func newEngineHandler() http.Handler {
 		}
 	})
 	mux.HandleFunc("/metrics", writeMetrics)
+	mux.HandleFunc("/debug/pprof/profile", pprof.Profile)
 	return mux
 }
 

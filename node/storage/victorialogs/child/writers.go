@@ -1,0 +1,89 @@
+package child
+
+import (
+	"context"
+	"slices"
+	"sync"
+	"sync/atomic"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+	"golang.org/x/sync/semaphore"
+)
+
+// maxWriters limits the blocks that are written at once. Each takes about 10 MB meanwhile.
+const maxWriters = 12
+
+// rowStorage is the engine's storage.
+type rowStorage interface {
+	// addRows puts rows into one of the engine's buffers, which it writes when it is full or a second old.
+	addRows(*logstorage.LogRows)
+	// flush writes those buffers one after the other, which makes their rows searchable.
+	flush()
+}
+
+// writerPool decodes, indexes and compresses blocks on several cores.
+type writerPool struct {
+	storage    rowStorage
+	defaultMsg string
+	size       int64
+	slots      *semaphore.Weighted
+	chunks     sync.Pool // *[chunkBytes]byte
+
+	flushMu    sync.Mutex
+	needsFlush atomic.Bool
+}
+
+func newWriterPool(storage rowStorage, defaultMsg string, size int) *writerPool {
+	p := &writerPool{storage: storage, defaultMsg: defaultMsg, size: int64(size), slots: semaphore.NewWeighted(int64(size))}
+	p.chunks.New = func() any { return new([chunkBytes]byte) }
+	return p
+}
+
+// startWrite waits for a free writer, and gives it the chunks of encoded rows.
+func (p *writerPool) startWrite(chunks [][]byte) {
+	_ = p.slots.Acquire(context.Background(), 1) // fails only when the context ends
+	p.needsFlush.Store(true)
+	go p.writeChunks(chunks)
+}
+
+func (p *writerPool) writeChunks(chunks [][]byte) {
+	defer p.slots.Release(1)
+	rows := logstorage.GetLogRows(nil, nil, nil, nil, p.defaultMsg)
+	defer logstorage.PutLogRows(rows)
+	var row logstorage.InsertRow
+	for _, chunk := range chunks {
+		for rest := chunk; len(rest) > 0; {
+			rest = p.decodeRow(&row, rest)
+			rows.MustAddInsertRow(&row)
+		}
+		if cap(chunk) == chunkBytes {
+			p.chunks.Put((*[chunkBytes]byte)(chunk[:chunkBytes]))
+		}
+	}
+	p.storage.addRows(rows)
+}
+
+// decodeRow decodes the first row of src, which measureRow has accepted. If the row has no message, it inserts the
+// default message as the first field. That keeps the fields sorted, whereas the engine would append the message.
+func (p *writerPool) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
+	rest, err := row.UnmarshalInplace(src)
+	if err != nil {
+		panic(err) // measureRow and the decoder disagree; the journal resends the rows after the restart
+	}
+	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
+		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: p.defaultMsg})
+	}
+	return rest
+}
+
+// finishWrites returns when the rows of all earlier calls of startWrite are searchable.
+func (p *writerPool) finishWrites() {
+	p.flushMu.Lock()
+	defer p.flushMu.Unlock()
+	if !p.needsFlush.Swap(false) {
+		return
+	}
+	_ = p.slots.Acquire(context.Background(), p.size) // fails only when the context ends
+	p.slots.Release(p.size)
+	p.storage.flush()
+}
