@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"crypto/tls"
 	"errors"
 	"fmt"
 	"log/slog"
@@ -176,8 +177,16 @@ func (n *Node) openMonitor() error {
 	if n.Config.Metrics.Listen == "" {
 		return nil
 	}
+	var tlsConfig *tls.Config
+	if n.Config.Metrics.TLS {
+		// The port is bound before the certificate authority is opened, and served only afterwards.
+		tlsConfig = &tls.Config{
+			MinVersion:         tls.VersionTLS12,
+			GetConfigForClient: func(*tls.ClientHelloInfo) (*tls.Config, error) { return n.CA.TLS() },
+		}
+	}
 	metricsPage := &lifecycle.Reopener{New: func() (lifecycle.Server, error) {
-		return telemetry.Listen(n.Config.Metrics.Listen, n.Metrics, n.Health)
+		return telemetry.Listen(n.Config.Metrics.Listen, tlsConfig, n.Metrics, n.Health)
 	}}
 	err := metricsPage.Open()
 	if err == nil {

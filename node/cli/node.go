@@ -10,6 +10,7 @@ import (
 	"maps"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"time"
 
@@ -19,6 +20,7 @@ import (
 	"fengsui/federation/durable"
 	"fengsui/node"
 	"fengsui/node/config"
+	"fengsui/node/infra/resources"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/infra/terminal/localize"
@@ -162,6 +164,20 @@ func readInvite(e command.Env, path string) (token string, defaults map[string]s
 	return strings.TrimSpace(string(b)), defaults, nil
 }
 
+// chooseProbeLimits returns the resource limits that are written into a new probe's configuration.
+func chooseProbeLimits(hostMemory uint64, linkMbps int) map[string]string {
+	settings := map[string]string{
+		"governor.link":   strconv.Itoa(linkMbps),
+		"governor.upward": strconv.Itoa(resources.MaxBandwidthPercent),
+	}
+	// Under a lower limit, rules and capture rings could keep the probe shedding load for good.
+	const minProbeBytes = 1 << 30
+	if hostMemory/100*resources.MaxMemoryPercent >= minProbeBytes {
+		settings["governor.memory"] = strconv.Itoa(resources.MaxMemoryPercent)
+	}
+	return settings
+}
+
 // initConfig loads the configuration in dir. If there is none, it first writes one from values, with defaults for the
 // remaining keys. If there is one, values must agree with it, because conflicting settings are a mistake that the user
 // should see.
@@ -175,6 +191,10 @@ func initConfig(e command.Env, dir string, values, defaults map[string]string) (
 		all := maps.Clone(defaults)
 		if all == nil {
 			all = map[string]string{}
+		}
+		if isProbe, _ := strconv.ParseBool(values["probe"]); isProbe {
+			linkMbps := resources.ReadLinkMbps(os.DirFS("/sys/class/net"))
+			maps.Copy(all, chooseProbeLimits(resources.MachineMemory(), linkMbps))
 		}
 		maps.Copy(all, values)
 		if err := writeConfig(e, dir, path, all); err != nil {

@@ -241,6 +241,7 @@ type TLCP struct {
 // Metrics says where Prometheus metrics and the health page are served.
 type Metrics struct {
 	Listen string // TCP address; "" = not served
+	TLS    bool   // HTTPS, with the console's certificate
 }
 
 // Log says how the node writes its own log, on standard error.

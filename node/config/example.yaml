@@ -241,6 +241,8 @@ inputs:
     login: scram-sha-512
 
   # New rows of a table: PostgreSQL, MySQL, MariaDB, SQL Server (sqlserver) or SQLite (address is its file).
+  # With the driver odbc (build tag odbc), address names a data source in odbc.ini, which sets the database and TLS.
+  # The table and column are case-sensitive, and time_zone must be the zone in which the source returns times.
   - type: sql
     driver: postgresql
     address: 10.20.0.31:5432
@@ -413,6 +415,8 @@ console:
 # Prometheus metrics (/metrics) and health (/healthz) over HTTP. Empty or left out: not served.
 metrics:
   listen: 127.0.0.1:9440
+  # HTTPS instead, with the console's certificate. `fengsui site root` prints the root for Prometheus's ca_file.
+  tls: false
 
 # How long records are kept in the site's history (warnings, incidents and tickets: three years), and the disk they may take. When that
 # is full, the least urgent ones are deleted first, and the deletion is recorded. 0: 70 % of the volume.

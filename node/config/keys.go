@@ -126,6 +126,11 @@ func operationKeys() []key[Config] {
 			check: checkOptionalListen,
 		},
 		{
+			path:  "metrics.tls",
+			doc:   "serve metrics and health by HTTPS, with the console's certificate",
+			field: func(c *Config) any { return &c.Metrics.TLS },
+		},
+		{
 			path:  "log.level",
 			doc:   "debug, info, warn or error",
 			field: func(c *Config) any { return &c.Log.Level },

@@ -237,6 +237,8 @@ inputs:
     login: scram-sha-512
 
   # 数据库表中的新增行：PostgreSQL、MySQL、MariaDB、SQL Server（sqlserver）或 SQLite（address 填写文件名）。
+  # driver 为 odbc（需要编译标签 odbc）时，address 填写 odbc.ini 中的数据源名称，数据库和 TLS 在该文件中设置。
+  # 表名和列名区分大小写，time_zone 须与数据源返回时间所用的时区一致。
   - type: sql
     driver: postgresql
     address: 10.20.0.31:5432
@@ -409,6 +411,8 @@ console:
 # 通过 HTTP 提供 Prometheus 监控指标（/metrics）和健康检查（/healthz）。留空或省略则不提供。
 metrics:
   listen: 127.0.0.1:9440
+  # 改用 HTTPS，证书与控制台相同。Prometheus 的 ca_file 所需的根证书由 `fengsui site root` 输出。
+  tls: false
 
 # 记录在站点历史中的保存天数（预警、事件和工单保存三年）及可用的磁盘空间。
 # 空间用满时先删除紧急程度最低的记录，删除操作会留痕。0 表示磁盘卷的 70 %。

@@ -30,6 +30,19 @@ func TestLimitsOfBothCgroupVersions(t *testing.T) {
 			"/sys/fs/cgroup/memory/system.slice/a/memory.limit_in_bytes": "9223372036854771712\n",
 			"/sys/fs/cgroup/memory/system.slice/memory.limit_in_bytes":   "1073741824\n",
 		}, float64(runtime.NumCPU()), 1 << 30},
+		{"version 2 below a slice with a CPU quota", map[string]string{
+			"/proc/self/cgroup":            "0::/a/b/c\n",
+			"/sys/fs/cgroup/a/b/c/cpu.max": "max 100000\n",
+			"/sys/fs/cgroup/a/b/cpu.max":   "5000 10000\n",
+			"/sys/fs/cgroup/a/cpu.max":     "25000 100000\n",
+		}, 0.25, machineMemory},
+		{"version 1 below a slice with a CPU quota", map[string]string{
+			"/proc/self/cgroup": hybrid,
+			"/sys/fs/cgroup/cpu/system.slice/a/cpu.cfs_quota_us":  "-1\n",
+			"/sys/fs/cgroup/cpu/system.slice/a/cpu.cfs_period_us": "100000\n",
+			"/sys/fs/cgroup/cpu/system.slice/cpu.cfs_quota_us":    "50000\n",
+			"/sys/fs/cgroup/cpu/system.slice/cpu.cfs_period_us":   "100000\n",
+		}, 0.5, machineMemory},
 		{"version 1", map[string]string{
 			"/proc/self/cgroup": hybrid,
 			"/sys/fs/cgroup/cpu/system.slice/a/cpu.cfs_quota_us":         "50000\n",

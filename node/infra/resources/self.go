@@ -2,7 +2,6 @@
 package resources
 
 import (
-	"cmp"
 	"os"
 	"path"
 	"runtime"
@@ -103,7 +102,7 @@ func cgroupDir(list string) string {
 // version 2. Most systems with Linux 4.19 or older use version 1. readFile returns "" for a missing file.
 func readCgroupLimits(readFile func(path string) string) (cpuMax, memoryMax string) {
 	list := readFile("/proc/self/cgroup")
-	cpuMax = readFile(cgroupDir(list) + "/cpu.max")
+	cpuMax = readLowestQuota(cgroupDir(list), func(dir string) string { return readFile(dir + "/cpu.max") })
 	memoryMax = readLowestLimit(readFile, cgroupDir(list), "memory.max", "memory.high")
 	for line := range strings.Lines(list) {
 		// A line of version 1 is "NUMBER:CONTROLLER,CONTROLLER:PATH".
@@ -111,20 +110,32 @@ func readCgroupLimits(readFile func(path string) string) (cpuMax, memoryMax stri
 		if len(fields) < 3 {
 			continue
 		}
-		readSetting := func(controller, name string) string {
-			mount := "/sys/fs/cgroup/" + controller
-			// A container may see the host's path in the list, but have its own group mounted at the top.
-			return strings.TrimSpace(cmp.Or(readFile(mount+fields[2]+"/"+name), readFile(mount+"/"+name)))
-		}
 		controllers := strings.Split(fields[1], ",")
 		if slices.Contains(controllers, "cpu") {
-			cpuMax = readSetting("cpu", "cpu.cfs_quota_us") + " " + readSetting("cpu", "cpu.cfs_period_us")
+			// A container may see the host's path in the list, but have its own group mounted at the top.
+			cpuMax = readLowestQuota("/sys/fs/cgroup/cpu"+fields[2], func(dir string) string {
+				return strings.TrimSpace(readFile(dir+"/cpu.cfs_quota_us")) + " " + readFile(dir+"/cpu.cfs_period_us")
+			})
 		}
 		if slices.Contains(controllers, "memory") {
 			memoryMax = readLowestLimit(readFile, "/sys/fs/cgroup/memory"+fields[2], "memory.limit_in_bytes")
 		}
 	}
 	return cpuMax, memoryMax
+}
+
+// readLowestQuota returns the strictest CPU quota of a cgroup and of its parents, or "" if there is none.
+func readLowestQuota(dir string, readQuota func(dir string) string) (cpuMax string) {
+	var lowest float64
+	for dir = path.Clean(dir); strings.HasPrefix(dir, "/sys/fs/cgroup"); dir = path.Dir(dir) {
+		quota := readQuota(dir)
+		processors, _ := cgroupLimits(quota, "")
+		if processors > 0 && (lowest == 0 || processors < lowest) {
+			lowest = processors
+			cpuMax = quota
+		}
+	}
+	return cpuMax
 }
 
 // readLowestLimit returns the lowest number in the named files of a cgroup and of its parents, or "0" if there is none.

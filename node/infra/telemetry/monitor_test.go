@@ -209,11 +209,11 @@ func TestServerServesAndStops(t *testing.T) {
 	r, h := NewRegistry(), NewHealth()
 	state := OK
 	h.Add("part", func(context.Context) (State, string) { return state, "detail" })
-	s, err := Listen("127.0.0.1:0", r, h)
+	s, err := Listen("127.0.0.1:0", nil, r, h)
 	if err != nil {
 		t.Fatal(err)
 	}
-	if _, err := Listen(s.Addr().String(), r, h); err == nil || !strings.Contains(err.Error(), "metrics.listen") {
+	if _, err := Listen(s.Addr().String(), nil, r, h); err == nil || !strings.Contains(err.Error(), "metrics.listen") {
 		t.Errorf("port in use: %v", err)
 	}
 	ctx, cancel := context.WithCancel(t.Context())

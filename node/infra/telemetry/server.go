@@ -2,9 +2,11 @@ package telemetry
 
 import (
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"time"
@@ -24,11 +26,14 @@ type Server struct {
 	http     *http.Server
 }
 
-// Listen binds the address. Run then serves on it.
-func Listen(address string, r *Registry, h *Health) (*Server, error) {
+// Listen binds the address. Run then serves on it: HTTPS, or plain HTTP if tlsConfig is nil.
+func Listen(address string, tlsConfig *tls.Config, r *Registry, h *Health) (*Server, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
 		return nil, fmt.Errorf("listen for metrics: %w; change metrics.listen or free the port", err)
+	}
+	if tlsConfig != nil {
+		l = tls.NewListener(l, tlsConfig)
 	}
 	mux := http.NewServeMux()
 	mux.Handle("GET /metrics", r.Handler())
@@ -36,6 +41,8 @@ func Listen(address string, r *Registry, h *Health) (*Server, error) {
 	return &Server{l, &http.Server{
 		Handler: mux, MaxHeaderBytes: headerBytesMax, ReadHeaderTimeout: requestTimeout, ReadTimeout: requestTimeout,
 		WriteTimeout: requestTimeout, IdleTimeout: idleTimeout,
+		// Anybody who reaches the port could fill the log with failed handshakes.
+		ErrorLog: slog.NewLogLogger(slog.Default().Handler(), slog.LevelDebug),
 	}}, nil
 }
 

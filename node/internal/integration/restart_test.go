@@ -2,6 +2,8 @@ package integration
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
 	"errors"
 	"fmt"
 	"net"
@@ -80,6 +82,7 @@ func TestEachServiceFailsInTurnAndTheNodeGoesOn(t *testing.T) {
 	n.cfg.Console.Plain = true
 	metricsPort := sure(net.Listen("tcp", "127.0.0.1:0"))
 	n.cfg.Metrics.Listen = metricsPort.Addr().String()
+	n.cfg.Metrics.TLS = true
 	sure(0, metricsPort.Close())
 	n.cfg.Governor.Memory = 100 // the node must not tune the garbage collector of the other tests
 	running := sure(open(&n.cfg, node.Options{
@@ -137,8 +140,12 @@ func TestEachServiceFailsInTurnAndTheNodeGoesOn(t *testing.T) {
 	w.same("440106", n, parent)
 	w.until("the event store", n.storeListens)
 	status := sure(n.Status(t.Context()))
-	client := http.Client{Timeout: time.Minute}
-	for _, url := range []string{status.Console, "http://" + n.cfg.Metrics.Listen + "/metrics"} {
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(sure(running.CA.Root()))
+	transport := &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots, MinVersion: tls.VersionTLS12}}
+	defer transport.CloseIdleConnections()
+	client := http.Client{Transport: transport, Timeout: time.Minute}
+	for _, url := range []string{status.Console, "https://" + n.cfg.Metrics.Listen + "/metrics"} {
 		response, err := client.Do(sure(http.NewRequestWithContext(t.Context(), http.MethodGet, url, nil)))
 		if err != nil {
 			t.Fatalf("GET %s: got %v, want an answer", url, err)
