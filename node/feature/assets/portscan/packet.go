@@ -134,7 +134,11 @@ func (p *Prober) synScan(ctx context.Context, conn *net.IPConn, to netip.Addr, p
 	states := portStates{}
 	for range 2 {
 		for _, port := range states.unanswered(ports) {
-			if err := p.send(ctx, conn, to, syn.build(port)); err != nil {
+			segment, err := syn.build(port)
+			if err != nil {
+				return nil, err
+			}
+			if err := p.send(ctx, conn, to, segment); err != nil {
 				return nil, err
 			}
 		}

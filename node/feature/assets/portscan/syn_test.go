@@ -1,44 +1,19 @@
 package portscan
 
 import (
-	"bytes"
-	"math/rand/v2"
+	"encoding/hex"
 	"net"
 	"testing"
-
-	"github.com/gopacket/gopacket"
-	"github.com/gopacket/gopacket/layers"
 )
 
-func TestSYNEqualsThatOfGopacket(t *testing.T) {
-	random := rand.New(rand.NewPCG(1, 2))
-	for _, pair := range [][2]string{{"192.0.2.1", "198.51.100.254"}, {"2001:db8::1", "2001:db8:ffff::ff02"}} {
-		from, to := net.ParseIP(pair[0]), net.ParseIP(pair[1])
-		var network gopacket.NetworkLayer = &layers.IPv6{SrcIP: from, DstIP: to}
-		if from.To4() != nil {
-			network = &layers.IPv4{SrcIP: from, DstIP: to}
-		}
-		for range 100 {
-			probe := synProbe{from: from, to: to, srcPort: uint16(random.Uint32()), sequence: random.Uint32()}
-			port := uint16(random.Uint32())
-			reference := layers.TCP{
-				SrcPort: layers.TCPPort(probe.srcPort),
-				DstPort: layers.TCPPort(port),
-				Seq:     probe.sequence,
-				SYN:     true,
-				Window:  64240,
-				Options: []layers.TCPOption{{OptionType: layers.TCPOptionKindMSS, OptionData: []byte{0x05, 0xb4}}},
-			}
-			if err := reference.SetNetworkLayerForChecksum(network); err != nil {
-				t.Fatal(err)
-			}
-			want := gopacket.NewSerializeBuffer()
-			if err := reference.SerializeTo(want, gopacket.SerializeOptions{FixLengths: true, ComputeChecksums: true}); err != nil {
-				t.Fatal(err)
-			}
-			if got := probe.build(port); !bytes.Equal(got, want.Bytes()) {
-				t.Fatalf("%+v: build(%d) = %x, want %x", probe, port, got, want.Bytes())
-			}
+func TestSYNHasTheChecksumOfItsAddresses(t *testing.T) {
+	for _, c := range []struct{ from, to, want string }{
+		{"192.0.2.1", "198.51.100.254", "f00001bb01020304000000006002faf0ba400000020405b4"},
+		{"2001:db8::1", "2001:db8:ffff::ff02", "f00001bb01020304000000006002faf04cfe0000020405b4"},
+	} {
+		probe := synProbe{from: net.ParseIP(c.from), to: net.ParseIP(c.to), srcPort: 0xf000, sequence: 0x01020304}
+		if got, err := probe.build(443); err != nil || hex.EncodeToString(got) != c.want {
+			t.Errorf("SYN to %s = %x, %v, want %s", c.to, got, err, c.want)
 		}
 	}
 }

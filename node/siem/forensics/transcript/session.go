@@ -102,6 +102,7 @@ type reader struct {
 	session         session
 	side            flow.Direction // the direction that raised the alert
 	packets         []Packet
+	packetBudget    displayBudget
 	frames          int
 	truncatedFrames int
 	http            exchangeCollector
@@ -109,7 +110,7 @@ type reader struct {
 }
 
 func newReader(a Alert, s session) *reader {
-	r := &reader{finder: *newFinder(a), session: s, packets: []Packet{}}
+	r := &reader{finder: *newFinder(a), session: s, packets: []Packet{}, packetBudget: shownMax}
 	// The alert is on the server's side if its source is the server's endpoint, or has the server's address while the
 	// client has another.
 	onlyServerHasAddr := a.Source.Addr() == s.server.Addr() && s.client.Addr() != s.server.Addr()
@@ -128,9 +129,10 @@ func (r *reader) frame(f *source.Frame) {
 	r.frames++
 	if r.frames <= packetsMax {
 		r.packets = append(r.packets, Packet{
-			Time:  jsonSafeTime(f.Time),
-			Bytes: max(f.OrigLen, len(f.Data)),
-			Alert: f.Time.Equal(r.alert.Time),
+			Time:       jsonSafeTime(f.Time),
+			Bytes:      max(f.OrigLen, len(f.Data)),
+			Alert:      f.Time.Equal(r.alert.Time),
+			Dissection: dissectFrame(f.Link, f.Data, &r.packetBudget),
 		})
 	}
 }

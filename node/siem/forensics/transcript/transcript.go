@@ -1,5 +1,5 @@
 // Package transcript turns the packets kept for an alert into a readable transcript: HTTP requests with their
-// responses, the stream by direction, and a list of packets, with the rule's match marked.
+// responses, the stream by direction, and the packets layer by layer, with the rule's match marked.
 //
 // It uses the sensor's own reassembly and parsers, so it shows the data as the rules saw it. It needs only the capture
 // and the alert. It therefore runs at the requesting site, whichever software version the site that raised the alert
@@ -29,7 +29,7 @@ const (
 	decompressedMax = 64 << 20  // bytes of all bodies together; reading stops there
 	textMax         = 128 << 10 // bytes shown of one body or chunk
 	binaryMax       = 4 << 10   // the same, for a hex dump
-	shownMax        = 512 << 10 // bytes shown of all transactions together, and separately of the stream
+	shownMax        = 512 << 10 // bytes shown of all transactions together, and separately of the stream and of the packets
 	shownMin        = 256       // bytes shown of each body or chunk once shownMax is used up
 	hitsMax         = 32        // hits of the alert that are looked for
 )
@@ -59,6 +59,8 @@ type Transcript struct {
 	Stream      []Chunk    `json:"stream,omitempty" doc:"the payload as it was sent, reassembled, in its order"`
 	Packets     []Packet   `json:"packets"`
 	Notes       []Note     `json:"notes,omitempty"`
+
+	Labels map[string]Label `json:"labels,omitempty" doc:"of the fields and problems of the packets' layers"`
 }
 
 // Exchange is an HTTP request with its response. Either is absent when the capture lacks it.
@@ -123,6 +125,7 @@ type Packet struct {
 	Bytes       int       `json:"bytes" doc:"on the wire"`
 	Payload     int       `json:"payload"`
 	Alert       bool      `json:"alert,omitempty" doc:"the alert was raised at it"`
+	Dissection
 }
 
 // NoteCode is the kind of a Note. The codes that end in "_limit" name a limit that was reached. "no_start" and "no_end"
@@ -162,7 +165,7 @@ func Build(ctx context.Context, capture []byte, a Alert) (*Transcript, error) {
 	if ctx.Err() != nil {
 		return nil, ctx.Err()
 	}
-	t := &Transcript{Packets: flowReader.packets}
+	t := &Transcript{Packets: flowReader.packets, Labels: Labels()}
 	switch {
 	case errors.Is(err, errDecompressLimit):
 		t.addNote("unpacked_limit", decompressedMax)
@@ -205,8 +208,7 @@ func replay(ctx context.Context, capture []byte, in inspector) error {
 	}, []pipeline.Inspector{in}, nil)
 	defer p.Close()
 	defer p.Flush()
-	src := source.PcapBytes("evidence", capture)
-	err := src.Run(ctx, func(f *source.Frame) error {
+	return readFrames(ctx, capture, func(f *source.Frame) error {
 		if in.decompressedBytes() > decompressedMax {
 			return errDecompressLimit
 		}
@@ -214,6 +216,12 @@ func replay(ctx context.Context, capture []byte, in inspector) error {
 		p.Frame(f)
 		return nil
 	})
+}
+
+// readFrames calls emit for each readable frame, and then reports any damage of the capture.
+func readFrames(ctx context.Context, capture []byte, emit func(*source.Frame) error) error {
+	src := source.PcapBytes("evidence", capture)
+	err := src.Run(ctx, emit)
 	if c := src.Counters(); err == nil && c.Truncated+c.Invalid > 0 {
 		return errDamaged
 	}

@@ -16,10 +16,12 @@ import (
 func alertPacketsCommand() command.Command {
 	return command.Command{
 		Name:    "alert packets",
-		Args:    "NAME --reason TEXT [--out FILE]",
-		Summary: "export an alert's packets to a capture file",
+		Args:    "NAME --reason TEXT [--out FILE | --layers [--json]]",
+		Summary: "export an alert's packets to a capture file, or show their layers",
 		Help: `NAME is the evidence name in the alert's metadata, or the alert's id. The packets are stored encrypted on the node that raised the alert. They are
 written as pcapng to FILE ("-": standard output; default: NAME in the current directory). The audit log records who exported them, and why.
+--layers prints each packet's headers and payload instead: up to 16 layers and 4 KiB of binary data a packet, and 64 MiB of packets.
+A damaged packet is shown as far as it can be read. Unknown protocols and link types are shown as data.
 
     fengsui alert packets 01a2012bf3757537817dd8084d2bcef1 --reason "incident 2026-17"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -52,8 +54,15 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, argDescrip
 	f.StringVar(&request.Why, "why", "", "the reason, for the audit")
 	f.Alias("reason", "why")
 	outPath := f.String("out", "", "file to write")
+	showLayers := false
+	if extension != "" {
+		f.BoolVar(&showLayers, "layers", false, "show the packets layer by layer")
+	}
 	if err := f.ParseArgs(args, 1, 1, argDescription); err != nil {
 		return err
+	}
+	if showLayers && *outPath != "" {
+		return command.Usagef("give --layers or --out, not both")
 	}
 	request.Name = f.Args[0]
 	if !strings.Contains(request.Name, ".") {
@@ -62,6 +71,9 @@ func writeEvidence(ctx context.Context, e command.Env, args []string, argDescrip
 	c, err := f.Client()
 	if err != nil {
 		return err
+	}
+	if showLayers {
+		return downloadAndPrintLayers(ctx, f, c, request)
 	}
 	if *outPath == "-" {
 		return Evidence(ctx, c, request, e.Stdout)
