@@ -12,6 +12,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // MaxRobotRunes is the maximum number of characters sent to a robot. WeCom accepts 2048 bytes.
@@ -21,7 +23,10 @@ const MaxRobotRunes = 500
 var ErrRateLimited = errors.New("rate limit")
 
 // rateLimitCodes are the values of errcode for too many messages.
-var rateLimitCodes = map[string][]int{DingTalk: {130101, 410100}, WeCom: {45009, 45033}}
+var rateLimitCodes = map[string][]int{DingTalk: {130101, 410100, 660026}, WeCom: {45009, 45011, 45033}}
+
+// rateLimitText matches errmsg for too many messages. DingTalk has changed its code for that twice.
+var rateLimitText = lazyregexp.New(`(?i)too fast|too many (messages|requests)|freq out of limit|限流|速度太快|[太于]频繁`)
 
 var errNotRobot = errors.New("the response is not in the chat bot format")
 
@@ -66,13 +71,17 @@ func (g *Gateway) sendRobot(ctx context.Context, msg Message) error {
 		address = g.signedAddress()
 	}
 	body, err := g.postToRobot(ctx, address, message)
-	var answer struct{ Errcode *int } // robots report errors with HTTP status 200
+	// Robots report errors with HTTP status 200.
+	var answer struct {
+		Errcode *int
+		Errmsg  string
+	}
 	switch {
 	case err != nil:
 		return err
 	case json.Unmarshal(body, &answer) != nil || answer.Errcode == nil:
 		return errNotRobot
-	case slices.Contains(rateLimitCodes[g.Kind], *answer.Errcode):
+	case slices.Contains(rateLimitCodes[g.Kind], *answer.Errcode), *answer.Errcode != 0 && rateLimitText.MatchString(answer.Errmsg):
 		return fmt.Errorf("%w: the chat bot returned errcode %d", ErrRateLimited, *answer.Errcode)
 	case *answer.Errcode != 0:
 		return fmt.Errorf("the chat bot returned errcode %d", *answer.Errcode)
