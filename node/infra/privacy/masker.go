@@ -109,6 +109,7 @@ type Masker struct {
 	finder            finder
 	copies            secretCopies
 	spans             []span
+	keepsIndicators   bool // see isIndicator
 }
 
 // span is a range of a text, with its replacement or the transform that computes it.
@@ -126,6 +127,7 @@ func (m *Masker) reset() {
 	m.knownBytes = m.knownBytes[:0]
 	m.known = m.known[:0]
 	m.overflowTransform = nil
+	m.keepsIndicators = false
 	m.copies.reset()
 }
 
@@ -233,12 +235,13 @@ func (m *Masker) Text(dst []byte, n event.Name, text []byte) []byte {
 	if isNumericValue(n, text) {
 		return append(dst, text...)
 	}
-	if m.overflowTransform != nil && len(text) > overflowTextMin {
+	mayRepeatValues := !m.keepsIndicators || !isIndicator(n, text)
+	if mayRepeatValues && m.overflowTransform != nil && len(text) > overflowTextMin {
 		return m.overflowTransform(dst, text)
 	}
 	m.spans = m.spans[:0]
 	for _, k := range m.known {
-		if utf8.RuneCount(m.knownBytes[k.from:k.to]) >= minValueChars {
+		if mayRepeatValues && utf8.RuneCount(m.knownBytes[k.from:k.to]) >= minValueChars {
 			m.findValue(text, m.knownBytes[k.from:k.to], m.knownBytes[k.to:k.end])
 		}
 	}

@@ -155,6 +155,7 @@ func (s *Sealing) Start(e *event.Event) {
 		}
 	}
 	s.Masker.Start(e)
+	s.keepsIndicators = e.Class == event.ClassTraffic
 }
 
 // WithoutRaw returns Seals for a user who may not see raw data. Its Open hides passwords and excerpts.
