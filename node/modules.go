@@ -93,7 +93,7 @@ func assemble(opt Options) *Node {
 	n.detection = addModule(n, detectionmod.New(n.tree, n.policy, n.settings, enrichment))
 	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy, enrichment))
 	blocking.Firewall = n.opt.Firewall
-	relays := addModule(n, relaysmod.New(enrichment, n.detection))
+	relays := addModule(n, relaysmod.New(n.tree, enrichment, n.detection))
 	n.alerting = addModule(n, alertingmod.New(masking, enrichment, n.detection))
 	n.sensor = addModule(n, sensormod.New(n.policy, n.settings, enrichment, n.events, n.detection, n.alerting))
 	n.collector = addModule(n,
@@ -108,6 +108,9 @@ func assemble(opt Options) *Node {
 		triagemod.New(n.mesh, n.tree, n.policy, masking, n.records, enrichment, n.events, n.detection,
 			blocking, n.sensor, dispatch))
 	triage.HistoryBytes = opt.HistoryBytes
+	relays.Hooks.SurveyScanner = triage.SurveyScanner
+	relays.Hooks.MarkScannerAlerts = triage.MarkScannerAlerts
+	relays.Hooks.ReopenScannerAlerts = triage.ReopenScannerAlerts
 	cases := addModule(n, casesmod.New(n.tree, n.policy, masking, n.records, dispatch, triage))
 	addModule(n, planmod.New())
 	addModule(n, regionmapmod.New())
@@ -118,21 +121,23 @@ func assemble(opt Options) *Node {
 	// The features, which build on the layers above.
 	intel := addModule(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masking, n.records,
 		triage, cases))
-	addModule(n, retrohuntmod.New(n.policy, search))
 	addModule(n, updatesmod.New(n.tree, n.policy, intel))
 	assets := addModule(n, assetsmod.New(n.policy, enrichment, n.events, n.detection, search, dispatch, triage, cases))
 	assets.FillOnboarding(n.collector.ListLiveSenders)
 	n.detection.CountIntelWith(func() int { return intel.Service.CountInForce() })
 	compromised := addModule(n,
 		compromisemod.New(n.tree, masking, n.records, enrichment, blocking, dispatch, triage, cases, assets, n.detection, intel,
-			n.policy))
+			n.policy, search))
+	addModule(n, retrohuntmod.New(n.tree, n.policy, search, triage, intel, compromised))
 	vulns := addModule(n,
 		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, compromised))
 	// The report module is created earlier, so it receives these dependencies through hooks.
 	reports.Hooks.CompromisedHosts = compromised.HostsInPeriod
 	reports.Hooks.Locate = compromised.PlaceOf
+	reports.Hooks.FindOwner = compromised.FindOwner
 	reports.Hooks.Risk = vulns
 	reports.Hooks.EachTimeInService = availability.EachTimeInService
+	relays.Hooks.FindClaimant = compromised.FindClaimant
 	clouds := addModule(n, cloudmod.New(n.records, enrichment, n.events, n.detection, n.collector, dispatch, assets))
 	websites := addModule(n, websitemod.New(n.tree, n.policy, enrichment, n.alerting, n.sensor, intel, vulns))
 	cases.MeasureFactsWith(websites.MeasureFacts)

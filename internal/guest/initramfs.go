@@ -32,6 +32,11 @@ func writeInitramfs(t *testing.T, m Machine) string {
 	// The C library loads this one when a thread ends, so ldd does not list it.
 	files["lib/libgcc_s.so.1"] = "/lib/x86_64-linux-gnu/libgcc_s.so.1"
 	files["init"] = os.Args[0]
+	return packFiles(t, m, files)
+}
+
+// packFiles writes an initramfs of the given files, the machine's files and its modules. It returns the archive's path.
+func packFiles(t *testing.T, m Machine, files map[string]string) string {
 	maps.Copy(files, m.Files)
 	for i, module := range listModules(t, m) {
 		files[fmt.Sprintf("modules/%02d", i)] = module

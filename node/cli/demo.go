@@ -21,12 +21,14 @@ func demoCommand() command.Command {
 		Summary: "run a three-tier demo on this machine, with real traffic",
 		Help: `Starts eight processes of this program in a temporary directory: a province of three nodes, a city of three, and two counties. In the scripted tour
 they enrol, the province issues rules, attacks in a county's traffic reach the province, block lists are enforced, a link fails and is restored, and a
-leader is killed during a burst. Last, an intrusion in the county becomes one compromised host at the province.
+leader is killed during a burst. Last, an intrusion in the county becomes one compromised host at the province, which finds the same
+intruder in two more counties and blocks the control server for all.
 Every figure is measured. A failed check ends the demo with exit code 1 and shows the step, the process and the end of its log.
 
 On a terminal it then runs until Ctrl-C and suggests what to try; --once exits after the tour. The sites then get everyday traffic, more cities join
 (--cities, up to 21), and you can type "cut SITE" (take its link down), "mend SITE" (restore it) and "attack SITE".
---small shortens the tour to the rules, the block list and the intrusion, gives every site one node, and keeps running without a terminal.
+--small shortens the tour to the rules, the block list and the first county's intrusion, gives every site one node,
+and keeps running without a terminal.
 
 A demo that keeps running prints links to the province's console: one for each role, and one to the compromised host. They need no
 password, and open on this machine only. It fills the pages with sample data in the background. Its websites, honeypots, firewall and

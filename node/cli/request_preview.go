@@ -28,6 +28,7 @@ var commandLines = map[string]string{
 	"alert-evidence":         "triage evidence {2}",
 	"announce-addresses":     "node announce",
 	"approve-site":           "site approve {1}",
+	"block-campaign":         "compromised block {2}",
 	"change-input":           "input change {2}",
 	"change-rule-overrides":  "override add|remove",
 	"change-source":          "capture change {2}",
@@ -104,6 +105,7 @@ var commandLines = map[string]string{
 	"set-notify-rules":       "notify rules",
 	"set-parent-addresses":   "uplink address",
 	"set-relay":              "relay set",
+	"declare-scanner":        "relay set {address} --kind scanner --subtree",
 	"set-remote-access":      "uplink allow {access}",
 	"set-role":               "role set {role}",
 	"set-roster":             "duty roster",
@@ -121,6 +123,7 @@ var commandLines = map[string]string{
 	"undo-triage":            "triage undo",
 	"unmask-events":          "query",
 	"upgrade":                "upgrade",
+	"withdraw-scanner":       "relay remove",
 	"withdraw-policy":        "policy withdraw {1} {2}",
 }
 

@@ -73,6 +73,7 @@ func dataKinds() []dataKind {
 		one("data alerts"), one("host baseline"), one("updates list"), one("builtin list"),
 		one("capture list"), live("register list", ""), live("store list", ""),
 		live("risk threats", ""), live("risk paths", ""), one("intel candidates"), one("lesson list"),
+		one("compromised campaigns"),
 		one("compromised accounts"), one("asset separations"), one("device list"), one("input hosts"),
 		one("dashboard list"), one("platform records"),
 	}

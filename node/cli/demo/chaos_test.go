@@ -38,7 +38,7 @@ func labConfig(t *testing.T) LabConfig {
 // tree is a grown lab with rules in force, traffic at hand, and watched tails.
 type tree struct {
 	*scenario
-	t *testing.T
+	t testing.TB
 }
 
 func grow(t *testing.T) *tree {

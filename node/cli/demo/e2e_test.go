@@ -258,13 +258,11 @@ func TestStory(t *testing.T) {
 		t.Errorf("the subtree's logs show %q", line)
 	}
 	checkBlock(t, p.step("block"))
-	if intel := p.step("intel"); intel["site"] == nil || intel["alert_ms"] == nil {
-		t.Errorf("intel: %v", intel)
-	}
 	intrusion := p.step("intrusion")
 	if intrusion["compromised"] != 1.0 || intrusion["highly_suspect"] != 0.0 || intrusion["steps"] != 4.0 {
 		t.Errorf("intrusion: %v", intrusion)
 	}
+	checkCampaign(t, p)
 	s := p.step("summary")
 	if code := p.exit(); code != 0 {
 		t.Fatalf("exit code %d: %s", code, p.errs.String())
@@ -300,6 +298,17 @@ func endOf(t *testing.T, name string) {
 			return // nobody reaps orphans here
 		}
 		<-tick.C
+	}
+}
+
+func checkCampaign(t *testing.T, p *program) {
+	t.Helper()
+	const hosts = "[10.111.16.40 10.106.8.11 10.52.8.12]"
+	if got := p.step("campaign"); fmt.Sprint(got["hosts"]) != hosts || got["tickets"] != 3.0 {
+		t.Errorf("got the campaign %v, want the hosts %s and three tickets", got, hosts)
+	}
+	if got := p.step("intel"); got["site"] == nil || got["alert_ms"] == nil || os.Geteuid() == 0 && got["enforced"] != true {
+		t.Errorf("got %v, want an alert at another county and, as root, a block in the kernel", got)
 	}
 }
 

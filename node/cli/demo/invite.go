@@ -13,9 +13,10 @@ import (
 
 // consoleLinks are the URLs that open the console of the province, the demo's top site.
 type consoleLinks struct {
-	admin string
-	host  string // opens the compromised host's page as the administrator
-	roles map[user.Role]string
+	admin    string
+	host     string // opens the compromised host's page as the administrator
+	campaign string // likewise for the intrusion across sites, if there is one
+	roles    map[user.Role]string
 }
 
 // adminAccount is a site's first account. As the site's only security officer, it has the roles of both administrators,
@@ -74,6 +75,9 @@ func (s *scenario) openConsole(ctx context.Context) (consoleLinks, error) {
 	}
 	links.admin = welcome + "#" + secret
 	links.host = welcome + "?back=/compromised/" + string(s.intrusion.Host.ID) + "#" + secret
+	if s.campaign.ID != "" {
+		links.campaign = welcome + "?back=/compromised/campaigns/" + string(s.campaign.ID) + "#" + secret
+	}
 	// A bare demo has only minimal sample data, and a demo with a Shape simulates a whole province. Neither gets an
 	// account for each role.
 	if s.opts.Bare || s.opts.Shape != (Shape{}) {
@@ -153,6 +157,11 @@ func (s *scenario) printInstructions(links consoleLinks) {
 	s.out.write(indent + links.host)
 	s.printCommand("compromised list --subtree", province)
 	s.printCommand("compromised show "+s.intrusion.Host.Address, province)
+	if links.campaign != "" {
+		s.out.heading("The intrusion across sites", "its hosts, its spread, the incident and the blocks:")
+		s.out.write(indent + links.campaign)
+		s.printCommand("compromised campaigns "+string(s.campaign.ID), province)
+	}
 	s.out.write("\n  " + s.out.style.Dim(s.out.sprintf("Ctrl-C ends everything and removes %s", s.lab.Dir)))
 }
 

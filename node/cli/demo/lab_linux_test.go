@@ -18,8 +18,6 @@ import (
 	"fengsui/node/api"
 )
 
-const otherCity = "440300"
-
 // machines are the simulation's tree and a second city, as real processes, each in a network namespace behind the
 // switch. They are a faultnet.Environment.
 type machines struct {
@@ -31,7 +29,7 @@ type machines struct {
 }
 
 // built is a lab of the built program, for the make target named.
-func built(t *testing.T, target string) *tree {
+func built(t testing.TB, target string) *tree {
 	binary := os.Getenv("E2E_BINARY")
 	if binary == "" {
 		t.Skip("takes minutes: make " + target)
@@ -94,12 +92,17 @@ func (m *machines) tell(format string, args ...any) {
 // until tries again whatever went wrong. A process that ends by itself ends the test.
 func (m *machines) until(try func() error) {
 	m.t.Helper()
+	var cause error
 	for err := try(); err != nil; err = try() {
+		// The attempt that the deadline interrupts says nothing about the cause.
+		if cause == nil || m.ctx.Err() == nil {
+			cause = err
+		}
 		select {
 		case <-m.lab.Failed():
 			m.t.Fatal(m.lab.Failure())
 		case <-m.ctx.Done():
-			m.t.Fatal(err)
+			m.t.Fatal(cause)
 		case <-time.After(time.Second):
 		}
 	}
@@ -243,7 +246,7 @@ func (m *machines) Wipe(i int) {
 // TestWholeCounty measures a county with everything on: a large rule set, evidence, enforcement, console, event store,
 // and a parent.
 func TestWholeCounty(t *testing.T) {
-	tr, ctx := built(t, "bench-county"), t.Context()
+	tr, ctx := built(t, "bench NAME=county"), t.Context()
 	_, err := tr.lab.BuildTree(ctx)
 	tr.must(err)
 	n := tr.lab.Site(county)[0]

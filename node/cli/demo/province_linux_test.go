@@ -32,7 +32,7 @@ type testProvince struct {
 // TestProvinceIsRunFromAbove gives all counties a syslog input with one command, plants five faults, and expects one
 // row for each in the list of actions. FENGSUI_SHAPE needs at least eight counties.
 func TestProvinceIsRunFromAbove(t *testing.T) {
-	s := built(t, "e2e-province").scenario
+	s := built(t, "e2e NAME=province").scenario
 	ctx, cancel := context.WithTimeout(t.Context(), 25*time.Minute)
 	defer cancel()
 	p := &testProvince{provinceScenario: &provinceScenario{scenario: s, began: time.Now()}, t: t, ctx: ctx}

@@ -4,8 +4,10 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"sync"
 
+	"fengsui/analyze/alert"
 	"fengsui/node/api"
 )
 
@@ -44,7 +46,50 @@ func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
 
 // reconcile waits until all alerts are delivered, and compares each county's ledger with its city's and the province's
 // by record ID.
-func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
+func (re *reconciler) reconcile(ctx context.Context) (Balance, error) {
+	leads, err := re.countLeadsBySite(ctx)
+	for err == nil {
+		sum, mismatch := re.compareSites(ctx, leads)
+		if mismatch == nil {
+			return sum, nil
+		}
+		// A lead that was raised while the ledgers were read makes them differ, so they are read again.
+		earlierLeads := leads
+		leads, err = re.countLeadsBySite(ctx)
+		if maps.Equal(leads, earlierLeads) {
+			return sum, mismatch
+		}
+	}
+	return Balance{}, err
+}
+
+func (re *reconciler) countLeadsBySite(ctx context.Context) (map[string]int, error) {
+	leads := map[string]int{}
+	for site := range re.raised {
+		count, err := re.lab.Site(site)[0].countLeads(ctx)
+		if err != nil {
+			return nil, err
+		}
+		leads[site] = count
+	}
+	return leads, nil
+}
+
+// countLeads counts the alerts about traces of known intrusions, which a site raises by itself, outside any replay.
+func (n *Node) countLeads(ctx context.Context) (count int, err error) {
+	err = poll(ctx, func() (bool, error) {
+		leads, err := n.Client().AllAlertIDs(ctx, api.AlertFilter{Origin: n.Site, Expr: "detector=" + alert.Lead})
+		count = len(leads)
+		return err == nil, err
+	})
+	if err != nil {
+		return 0, fmt.Errorf("read the ledger of %s: %w", n.ID(), err)
+	}
+	return count, nil
+}
+
+// compareSites reads all ledgers once. It expects each county's replayed alerts and its leads.
+func (re *reconciler) compareSites(ctx context.Context, leads map[string]int) (sum Balance, err error) {
 	// idsBySite is keyed by the site that holds the alerts, and then by the site that raised them.
 	idsBySite := map[string]map[string][]api.AlertID{}
 	for i := len(re.lab.Nodes) - 1; i >= 0; i-- { // children first, so that each parent already has their alerts
@@ -54,7 +99,8 @@ func (re *reconciler) reconcile(ctx context.Context) (sum Balance, err error) {
 			return sum, err
 		}
 	}
-	for site, raised := range re.raised {
+	for site, replayed := range re.raised {
+		raised := replayed + leads[site]
 		parent := cmp.Or(re.moved[site], parentOf(site))
 		diff := compareLedgers(idsBySite[site][site], idsBySite[parent][site], idsBySite[province][site])
 		sum.Detected += raised

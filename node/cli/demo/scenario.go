@@ -8,6 +8,7 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/compromisemod"
 )
 
 // scenario holds the state of one run of the demo. The demo runs a tree of sites with three tiers: a province, a city
@@ -33,6 +34,9 @@ type scenario struct {
 	intrusion      compromise.HostStory // the compromised host's timeline, saved by the step "intrusion"
 	closedIncident string               // case number of the county's closed incident
 
+	thirdCountyJoined chan error                 // gets one result
+	campaign          compromisemod.CampaignView // empty in the short tour
+
 	summary Summary // the final output; its Balance counts the counties' alerts that arrived at the sites above
 }
 
@@ -57,12 +61,15 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 	}
 	if s.opts.Small {
 		buildTree := func(ctx context.Context) error { _, err := s.lab.BuildTree(ctx); return err }
-		return []step{
+		steps := []step{
 			{"start", withTimeout(buildTree)},
 			{"policy", withTimeout(s.issueRulesStep)},
 			{"block", withTimeout(s.blockAttackersStep)},
-			{"intrusion", withTimeout(s.showIntrusion)},
 		}
+		if !s.opts.Bare {
+			steps = append(steps, step{"visit", withTimeout(s.replayPastVisit)})
+		}
+		return append(steps, step{"intrusion", withTimeout(s.showIntrusion)})
 	}
 	return []step{
 		{"start", withTimeout(s.start)},
@@ -73,10 +80,13 @@ func (s *scenario) steps(demoCtx context.Context) []step {
 		{"block", withTimeout(s.blockAttackersStep)},
 		{"cut", withTimeout(s.cutLink)},
 		{"heal", withTimeout(s.restoreLink)},
+		{"join", withTimeout(func(ctx context.Context) error { return s.joinOtherCity(demoCtx, ctx) })},
 		{"leader", withTimeout(s.killLeader)},
-		{"intel", withTimeout(s.shareIndicator)},
+		{"visit", withTimeout(s.prepareCampaign)},
 		{"account", withTimeout(s.checkReconciliation)},
 		{"intrusion", withTimeout(s.showIntrusion)},
+		{"campaign", withTimeout(s.showCampaign)},
+		{"intel", withTimeout(s.blockCampaign)},
 		{"summary", func(context.Context) error { s.out.printSummary(s.summary.Balance, s.summary); return nil }},
 	}
 }
@@ -89,6 +99,12 @@ func (s *scenario) start(ctx context.Context) error {
 	durations, err := s.lab.BuildTree(ctx)
 	if err != nil {
 		return err
+	}
+	// A range takes seconds to reach the province, so it is declared long before the campaign needs it.
+	if s.opts.Pcap == "" {
+		if err := declareRange(ctx, s.lab.Site(county)[0]); err != nil {
+			return err
+		}
 	}
 	millisBySite := map[string]float64{}
 	for _, site := range []struct{ branch, code, what string }{
@@ -181,10 +197,14 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		return ledgerComparison{}, err
 	}
 	diff := compareLedgers(countyIDs, cityIDs, provinceIDs)
+	leads, err := s.lab.Node(county + "/n1").countLeads(ctx)
+	if err != nil {
+		return ledgerComparison{}, err
+	}
 	s.mu.Lock()
-	raised := int(s.raisedAlerts)
+	raised := int(s.raisedAlerts) + leads
 	s.mu.Unlock()
-	// The county's own ledger must hold exactly the alerts that the replays raised.
+	// The county's own ledger must hold exactly the alerts that the replays raised, and its leads.
 	if raised != diff.county {
 		diff.lost += max(0, raised-diff.county)
 		diff.duplicated += max(0, diff.county-raised)

@@ -13,6 +13,7 @@ import (
 	"fengsui/node/cli/demo/day"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/compromisemod"
+	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/siem/detection/detectionmod"
 )
 
@@ -28,7 +29,7 @@ func (s *scenario) showIntrusion(ctx context.Context) error {
 		return err
 	}
 	// Package day generates the packets and logs of a simulated site. Portal is the address of its web server.
-	site := day.New(county, siteName(county), 0 /* no background traffic */)
+	site := newQuietSite(county)
 	s.out.note("%s exploits Log4j at the county's portal, leaves a web shell, adds an account and opens a "+
 		"reverse shell. From the packets and logs, the province is told:", day.Intruder)
 	began := time.Now()
@@ -63,7 +64,12 @@ func (s *scenario) showIntrusion(ctx context.Context) error {
 // enableBuiltin switches on all built-in detections at a node's site, and returns when the node runs them.
 func enableBuiltin(ctx context.Context, n *Node) error {
 	request := api.BuiltinSwitch{On: true, Select: []string{"all"}}
-	if _, err := detectionmod.SwitchBuiltin.Call(ctx, n.Client(), api.BodyOf(request)); err != nil {
+	// On a busy machine, the node may need longer to compile them than one request waits.
+	err := poll(ctx, func() (bool, error) {
+		_, err := detectionmod.SwitchBuiltin.Call(ctx, n.Client(), api.BodyOf(request))
+		return err == nil, err
+	})
+	if err != nil {
 		return fmt.Errorf("switch on built-in detection at %s: %w", n.Site, err)
 	}
 	return nil
@@ -119,4 +125,7 @@ func (s *scenario) printTimeline(timeline *compromise.HostStory, counts compromi
 		counts.HighlySuspect)
 	s.out.row(siteLabel(province), verdict, formatDuration(delay))
 	s.out.note("%s", s.out.choose(timeline.Summary))
+	if len(timeline.Facts) > 0 {
+		s.out.note("Facts: %s", s.out.choose(evidence.Text(fact.Summarize(timeline.Facts))))
+	}
 }

@@ -68,10 +68,21 @@ func (s *scenario) addCity(ctx context.Context, code string) error {
 func (s *scenario) setUpSite(ctx context.Context, n *Node) error {
 	ctx, cancel := context.WithTimeout(ctx, stepTimeout)
 	defer cancel()
-	if err := errors.Join(setUpCollection(ctx, n), setUpBlocking(ctx, n), addAdmin(ctx, n), s.setUpStaff(ctx, n)); err != nil {
+	err := errors.Join(s.widenHomeNetwork(ctx, n), setUpCollection(ctx, n), setUpBlocking(ctx, n), addAdmin(ctx, n), s.setUpStaff(ctx, n))
+	if err != nil {
 		return fmt.Errorf("set up the demo's site %s: %w", siteLabel(n.Site), err)
 	}
 	return nil
+}
+
+// widenHomeNetwork gives a site the network of the whole province, so that the main county's capture can be replayed
+// there. That county keeps the range by which its portal is known as the attacker of another.
+func (s *scenario) widenHomeNetwork(ctx context.Context, n *Node) error {
+	if n.Site == county && s.campaign.ID != "" {
+		return nil
+	}
+	home := collectormod.HomeNetworksRequest{Networks: []string{"10.0.0.0/8"}}
+	return collectormod.SetHomeNetworks.Do(ctx, n.Client(), api.BodyOf(home))
 }
 
 func addAdmin(ctx context.Context, n *Node) error {
@@ -107,11 +118,6 @@ func setUpCollection(ctx context.Context, n *Node) error {
 		if err := collectormod.KeepEvidence.Do(ctx, c, api.BodyOf(keep)); err != nil {
 			return err
 		}
-	}
-	// The network is that of the whole province, so that one site's capture can be replayed at another.
-	home := collectormod.HomeNetworksRequest{Networks: []string{"10.0.0.0/8"}}
-	if err := collectormod.SetHomeNetworks.Do(ctx, c, api.BodyOf(home)); err != nil {
-		return err
 	}
 	// Skip the checklist step that chooses a capture interface. The demo replays its traffic. It has no mirror port,
 	// and must not read the interfaces of this machine.

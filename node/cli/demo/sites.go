@@ -12,6 +12,8 @@ const (
 	city          = "440100"
 	county        = "440106"
 	siblingCounty = "440111"
+	otherCity     = "440300"
+	thirdCounty   = "440303"
 )
 
 // guangdong has one line for each city: the city, followed by its counties. Each site is written as its code directly

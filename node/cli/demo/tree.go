@@ -149,14 +149,22 @@ func (l *Lab) enrol(ctx context.Context, n, parent *Node, settings ...string) er
 
 // addSite enrols one more city or county, of one node.
 func (l *Lab) addSite(ctx context.Context, code string) error {
-	nodes, err := l.ReserveNodes(code, "n1")
-	if err != nil {
+	if err := l.reserveSite(code); err != nil {
 		return err
 	}
-	if err := l.startRelay(code); err != nil {
+	return l.startSite(ctx, code)
+}
+
+func (l *Lab) reserveSite(code string) error {
+	if _, err := l.ReserveNodes(code, "n1"); err != nil {
 		return err
 	}
-	return l.startFirstNode(ctx, nodes[0], l.Site(parentOf(code))[0])
+	return l.startRelay(code)
+}
+
+// startSite enrols and starts a reserved site. It may run while the other sites are in use.
+func (l *Lab) startSite(ctx context.Context, code string) error {
+	return l.startFirstNode(ctx, l.Site(code)[0], l.Site(parentOf(code))[0])
 }
 
 // accessLog returns the path of the county's web server log.

@@ -63,7 +63,7 @@ type yearsPlan struct {
 func TestThreeYears(t *testing.T) {
 	program := os.Getenv("FENGSUI_YEARS_PROGRAM")
 	if program == "" {
-		t.Skip("takes minutes: make e2e-years")
+		t.Skip("takes minutes: make e2e NAME=years")
 	}
 	plan := yearsPlan{firstMonth: time.January, months: 36, deadCity: 8, fullDisk: 15, restore: 19}
 	if testing.Short() {

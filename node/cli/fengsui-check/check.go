@@ -160,6 +160,9 @@ func (p *program) printResult(r *filecheck.CheckResult) {
 		for _, reason := range h.Reasons {
 			printLine("  " + p.choose(reason.StrengthName()) + "  " + p.choose(reason.Text))
 		}
+		for _, line := range h.FormatCoverage(p.choose) {
+			printLine("  " + line)
+		}
 	}
 	printLine("")
 	problems := p.listProblems(r)

@@ -1,4 +1,4 @@
-// Command fengsui-check checks the machine on which it runs, or logs that were copied from others, for signs of a
+// Command fengsui-check checks the machine on which it runs, or files that were copied from others, for signs of a
 // compromise. It needs no installation, node or network, and writes only to its output folder.
 package main
 
@@ -146,8 +146,11 @@ func (p *program) parseArgs(args []string) (isDone bool, err error) {
 	case len(p.paths) > 0 && len(p.webRoots) > 0:
 		return false, errors.New("--web-root is for the check of this machine, so give no files with it")
 	}
-	for _, root := range p.webRoots {
-		if _, err := os.Stat(root); err != nil {
+	for i, root := range p.webRoots {
+		if _, err = os.Stat(root); err == nil {
+			p.webRoots[i], err = filepath.Abs(root)
+		}
+		if err != nil {
 			return false, fmt.Errorf("--web-root: %w", err)
 		}
 	}
@@ -169,7 +172,8 @@ var usage = filecheck.Text{
 	ZH: `用法：fengsui-check [文件或文件夹…] [选项]
 
 不带文件时排查本机：采集日志、自启动项、账号、进程和网站脚本，生成证据文件和排查报告。请以管理员身份运行。
-带文件时排查这些日志或证据文件。本程序只读取，除输出文件夹外不改动任何内容。
+带文件时排查这些日志、证据文件或主机副本（挂载的磁盘、文件夹、压缩包）。
+本程序只读取，除输出文件夹外不改动任何内容。
 有内容未能读取时退出码为 1，与排查结论无关。
 
 --out 文件夹        输出位置；默认为当前文件夹，双击运行时为程序所在的文件夹
@@ -187,7 +191,8 @@ var usage = filecheck.Text{
 
 Without paths, it checks this machine: it collects logs, autostart entries, accounts, processes and the scripts of
 websites, and writes an evidence file and a report. Run it as an administrator.
-With paths, it checks those logs or evidence files. It only reads, and changes nothing but its output folder.
+With paths, it checks those logs, evidence files or copies of machines (mounted disks, folders, archives).
+It only reads, and changes nothing but its output folder.
 The exit code is 1 if something could not be read. It does not depend on the verdicts.
 
 --out FOLDER       for the output; default: the current folder, or that of the program after a double click

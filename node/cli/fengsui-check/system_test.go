@@ -28,7 +28,7 @@ import (
 func findBuild(tb testing.TB, name string) string {
 	tb.Helper()
 	if os.Getenv("CHECK_PROGRAMS") == "" {
-		tb.Skip("needs the builds of the program (make e2e-check)")
+		tb.Skip("needs the builds of the program (make e2e NAME=check)")
 	}
 	return filepath.Join(os.Getenv("CHECK_PROGRAMS"), "fengsui-check-"+name)
 }

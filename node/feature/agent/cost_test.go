@@ -30,7 +30,7 @@ import (
 	"fengsui/node/feature/agent/software"
 )
 
-// These measure the built program in processes of its own: make bench-hosts.
+// These measure the built program in processes of its own: make bench NAME=hosts.
 
 func must[T any](v T, err error) T {
 	if err != nil {
@@ -52,7 +52,7 @@ func (n benchNode) ask(args ...string) string {
 func startNode(b *testing.B) benchNode {
 	n := benchNode{program: os.Getenv("E2E_BINARY"), data: b.TempDir()}
 	if n.program == "" {
-		b.Skip("run make bench-hosts")
+		b.Skip("run make bench NAME=hosts")
 	}
 	free := must(net.ListenPacket("udp", "127.0.0.1:0"))
 	_, _ = free.Close(), os.Chmod(n.data, 0o700)

@@ -12,6 +12,8 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/lead"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/triage"
 )
@@ -29,8 +31,15 @@ type NextAct struct {
 	Group   triage.ID `json:"group,omitempty" doc:"isolate, block: an alert group that has this address"`
 }
 
-// label names a host that takes part in a step of a timeline, as an attacker or a victim.
-func (p *StoryParty) label() string { return cmp.Or(p.Address, p.Name) }
+// Label names a host that takes part in a step of a timeline, as an attacker or a victim.
+func (p *StoryParty) Label() string {
+	host := cmp.Or(p.Address, p.Name)
+	site := lead.FormatSite(p.Site, p.SiteName)
+	if p.OtherSite && host != "" {
+		return fmt.Sprintf("%s (%s)", host, site)
+	}
+	return cmp.Or(host, site)
+}
 
 // entryStep returns the step of the host's timeline by which the attacker came in, or nil if none is known.
 //
@@ -66,13 +75,25 @@ func (s *HostStory) insideTargets() (list []string) {
 	return list
 }
 
+// listNextHosts also has the hosts that the intruder's programs have reached without raising an alert.
+func (s *HostStory) listNextHosts() []string {
+	list := s.insideTargets()
+	for _, f := range fact.Select(s.Facts, fact.NextHost) {
+		// The label of another site's host has the site after the address.
+		if !slices.ContainsFunc(list, func(label string) bool { return strings.HasPrefix(label+" ", f.Value+" ") }) {
+			list = append(list, f.Value)
+		}
+	}
+	return list
+}
+
 func (step *StoryStep) insideTargets() (list []string) {
 	if step.Attacker == nil || !step.Attacker.Self || step.Stage == correlate.Reconnaissance || step.Stage == "" {
 		return nil
 	}
 	for _, victim := range step.Victims {
 		if victim.Site != "" && !victim.Self { // only a site's own hosts have a Site
-			list = appendNew(list, victim.label())
+			list = appendNew(list, victim.Label())
 		}
 	}
 	return list
@@ -95,8 +116,8 @@ func summarize(s *HostStory) Text {
 	en := found.EN + ", "
 	if entry := s.entryStep(); entry != nil && entry.Proves != evidence.None {
 		attacked := formatStoryTime(entry.First)
-		zh = attacked.ZH + " 遭 " + entry.Attacker.label() + " 攻击（" + entry.Title.ZH + "），"
-		en = attacked.EN + ", " + entry.Attacker.label() + " attacked it (" + entry.Title.EN + "), and "
+		zh = attacked.ZH + " 遭 " + entry.Attacker.Label() + " 攻击（" + entry.Title.ZH + "），"
+		en = attacked.EN + ", " + entry.Attacker.Label() + " attacked it (" + entry.Title.EN + "), and "
 	}
 	if h.Threats[0].Strength == evidence.Conclusive {
 		zh += "发现：" + h.ThreatZH + "。"
@@ -172,16 +193,20 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 	}
 	list = slices.Concat(list, remedies, planBlocks(s, groups))
 	if h.Certainty == Compromised || isDestructive {
-		list = append(list, NextAct{Action: "remove", Text: findRemoval(h)})
+		list = append(list, NextAct{Action: "remove", Text: findRemoval(h), Note: describeRemains(s, groups)})
 	}
 	if h.Certainty == Compromised {
 		list = append(list, planPasswords(groups))
 	}
 	hasPatch := slices.ContainsFunc(list, func(next NextAct) bool { return next.Action == "patch" })
 	if entry := s.entryStep(); entry != nil && !hasPatch {
-		list = append(list, planPatch(entry))
+		list = append(list, planPatch(s, entry))
 	}
-	if targets := s.insideTargets(); len(targets) > 0 {
+	if documents := fact.Select(s.Facts, fact.Document); len(documents) > 0 && h.Certainty != Suspect {
+		text := Text{ZH: "查明该文档的来源，以及还有谁收到", EN: "Find out where the document came from, and who else has received it"}
+		list = append(list, NextAct{Action: "check_others", Text: withValue(text, documents)})
+	}
+	if targets := s.listNextHosts(); len(targets) > 0 {
 		named := joinFirst(targets)
 		list = append(list, NextAct{Action: "check_others", Text: Text{
 			ZH: "排查被本机攻击的主机：" + named.ZH,
@@ -191,10 +216,30 @@ func planNextActs(s *HostStory, groups []storyGroup) []NextAct {
 	return list
 }
 
-func planPatch(entry *StoryStep) NextAct {
+// describeRemains names what the intruder has left on the host.
+func describeRemains(s *HostStory, groups []storyGroup) Text {
+	remains := listFootholds(s, groups)
+	for _, file := range fact.Select(s.Facts, fact.File) {
+		remains = appendNew(remains, file)
+	}
+	if len(remains) == 0 {
+		return Text{}
+	}
+	for i := range remains {
+		remains[i].Detail = ""
+	}
+	named := describeFacts(remains)
+	return Text{ZH: "涉及" + named.ZH, EN: "Look for the " + named.EN}
+}
+
+func planPatch(s *HostStory, entry *StoryStep) NextAct {
 	text := Text{ZH: "封堵入侵途径：", EN: "Close the way in: "}
 	if entry.Proves == evidence.None {
 		text = Text{ZH: "查明是否由此入侵：", EN: "Find out whether this was the way in: "}
+	}
+	if page, ok := s.findEntryPage(entry); ok {
+		place := page.Describe()
+		return NextAct{Action: "patch", Text: Text{ZH: text.ZH + place.ZH, EN: text.EN + place.EN}, Note: entry.Title}
 	}
 	return NextAct{Action: "patch", Text: Text{ZH: text.ZH + entry.Title.ZH, EN: text.EN + entry.Title.EN}}
 }
@@ -226,7 +271,7 @@ func planBlocks(s *HostStory, groups []storyGroup) (list []NextAct) {
 	})
 	for _, g := range ordered {
 		worked := g.proves != evidence.None || g.Outcome == alert.OutcomeSucceeded
-		if !worked || !g.victimIsSelf || !g.HasOutsidePeer() {
+		if !worked || !g.victimIsSelf || !g.HasOutsidePeer() || s.callsOrdinaryServer(g) {
 			continue
 		}
 		// The source of a session is not among the group's addresses, so it cannot be blocked through the group.
@@ -249,6 +294,25 @@ func planBlocks(s *HostStory, groups []storyGroup) (list []NextAct) {
 		}
 		list[i].Group = cmp.Or(list[i].Group, through)
 		list[i].Done = list[i].Done || g.blockedAddress == g.Attacker
+	}
+	return append(list, planServerBlocks(s, groups)...)
+}
+
+// callsOrdinaryServer reports whether a group only shows that the intruder's program uses a resolver or a common server.
+func (s *HostStory) callsOrdinaryServer(g storyGroup) bool {
+	const dnsPort = 53
+	isCommon := slices.ContainsFunc(s.Facts, func(f fact.Fact) bool { return f.IsCommon && f.Value == g.Attacker })
+	return g.Detector == alert.Sigma && g.Attacker == g.Target && (isCommon || g.Port == dnsPort)
+}
+
+// planServerBlocks returns a block action for the first outside servers that only the host's events show.
+func planServerBlocks(s *HostStory, groups []storyGroup) (list []NextAct) {
+	for _, f := range s.listCalledServers() {
+		isInAlert := slices.ContainsFunc(groups, func(g storyGroup) bool { return g.isEvidence() && g.Attacker == f.Value })
+		if f.IsBlockable() && !isInAlert && len(list) < maxNamedInAdvice {
+			text := Text{ZH: "封禁 " + f.Value, EN: "Block " + f.Value}
+			list = append(list, NextAct{Action: "block", Text: text, Note: Text(f.Describe()), Address: f.Value})
+		}
 	}
 	return list
 }

@@ -2,9 +2,12 @@ package compromise
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
+
+	"fengsui/node/infra/beijing"
 )
 
 const (
@@ -20,10 +23,16 @@ const (
 // announcer rate-limits the messages about hosts. The notifier itself ignores a message whose key it has accepted
 // before, so the keys in the field sent serve only to keep repeats from using up the limit.
 type announcer struct {
-	notifier    Notifier
-	sent        map[string]bool
-	windowStart time.Time
-	count       int
+	notifier Notifier
+	sent     map[string]bool
+	// Leads have their own window, so that another site cannot use up the messages about compromised hosts.
+	verdicts, leads messageWindow
+}
+
+// messageWindow counts the messages within announceWindow.
+type messageWindow struct {
+	start time.Time
+	count int
 }
 
 // announce notifies the duty officer about this site's hosts that have become highly suspect or compromised. changed
@@ -37,10 +46,16 @@ func (f *follower) announce(ctx context.Context, changed []ID) {
 	views, err := f.cfg.Directories()
 	var hosts []Host
 	var keys []string
+	var leads []Notice
 	if err == nil {
 		err = f.read(func(ix *index) {
 			for _, h := range f.hostsToAnnounce(ix, changed) {
-				hosts = append(hosts, f.describe(h, views))
+				described := f.describe(h, views)
+				leads = append(leads, listLeadMessages(&described, h.verdict.grounds)...)
+				if h.verdict.certainty == Suspect {
+					continue
+				}
+				hosts = append(hosts, described)
 				// The key changes, and the host is announced again, when the verdict becomes more certain or when the
 				// host is reopened after a user has marked it as cleaned.
 				cleanedAt := ix.decisionsOn(h.id()).cleanedUpTo
@@ -49,7 +64,7 @@ func (f *follower) announce(ctx context.Context, changed []ID) {
 		})
 	}
 	if err == nil {
-		err = f.announcer.send(ctx, hosts, keys)
+		err = errors.Join(f.announcer.send(ctx, hosts, keys), f.announcer.sendLeads(ctx, leads))
 	}
 	if err != nil && ctx.Err() == nil {
 		f.cfg.Logger.Warn("the duty officer could not be told of a compromised host", "error", err)
@@ -70,8 +85,9 @@ func (f *follower) hostsToAnnounce(ix *index, changed []ID) (list []*host) {
 	}
 	for h := range candidates {
 		v := &h.verdict
-		// Suspect is the lowest certainty, below highly suspect and compromised.
-		if h.site == f.cfg.Site && v.state == Open && v.certainty != Suspect && time.Since(v.last) < announceMaxAge {
+		// A mere suspect is announced only for a lead, because no alert of the site's own has shown that activity.
+		isNotable := v.certainty != Suspect || slices.ContainsFunc(v.grounds, ground.isLead)
+		if h.site == f.cfg.Site && v.state == Open && isNotable && time.Since(v.last) < announceMaxAge {
 			list = append(list, h)
 		}
 	}
@@ -80,31 +96,72 @@ func (f *follower) hostsToAnnounce(ix *index, changed []ID) (list []*host) {
 }
 
 func (a *announcer) send(ctx context.Context, hosts []Host, keys []string) error {
-	if time.Since(a.windowStart).Abs() >= announceWindow {
-		a.windowStart = time.Now()
-		a.count = 0
+	notices := make([]Notice, len(hosts))
+	for i := range hosts {
+		notices[i] = hostMessage(keys[i], &hosts[i])
+	}
+	return a.sendWithin(ctx, &a.verdicts, notices, overflowMessage)
+}
+
+func (a *announcer) sendLeads(ctx context.Context, notices []Notice) error {
+	return a.sendWithin(ctx, &a.leads, notices, leadOverflowMessage)
+}
+
+func (a *announcer) sendWithin(ctx context.Context, w *messageWindow, notices []Notice, overflow func(time.Time) Notice) error {
+	if time.Since(w.start).Abs() >= announceWindow {
+		*w = messageWindow{start: time.Now()}
 	}
 	if len(a.sent) > maxRecords {
 		clear(a.sent)
 	}
 	var messages []Notice
-	for i := range hosts {
-		if a.sent[keys[i]] {
+	for _, notice := range notices {
+		if a.sent[notice.Key] {
 			continue
 		}
-		a.sent[keys[i]] = true
-		a.count++
+		a.sent[notice.Key] = true
+		w.count++
 		switch {
-		case a.count <= maxAnnouncements:
-			messages = append(messages, hostMessage(keys[i], &hosts[i]))
-		case a.count == maxAnnouncements+1:
-			messages = append(messages, overflowMessage(a.windowStart))
+		case w.count <= maxAnnouncements:
+			messages = append(messages, notice)
+		case w.count == maxAnnouncements+1:
+			messages = append(messages, overflow(w.start))
 		}
 	}
 	if len(messages) == 0 {
 		return nil
 	}
 	return a.notifier.Send(ctx, messages...)
+}
+
+// listLeadMessages returns a message for each kind of new lead about a host. It is sent at most once a day.
+func listLeadMessages(h *Host, grounds []ground) (list []Notice) {
+	label := h.Label()
+	for _, g := range grounds {
+		// A shared fact tells nothing new about a host that is compromised already.
+		if !g.isLead() || time.Since(g.Last) >= announceMaxAge || !g.AsAttacker && h.Certainty == Compromised {
+			continue
+		}
+		title := Text{ZH: "主机出现已知入侵的痕迹：" + label.ZH, EN: "Host has a trace of a known intrusion: " + label.EN}
+		if g.AsAttacker {
+			title = Text{ZH: "主机攻击了其他站点：" + label.ZH, EN: "Host has attacked another site: " + label.EN}
+		}
+		list = append(list, Notice{
+			Key:   fmt.Sprintf("compromised/%s/lead/%s/%s", h.ID, g.Key, beijing.Format(g.Last, time.DateOnly)),
+			Link:  "/compromised/" + string(h.ID),
+			Title: title,
+			Body:  g.describe(),
+		})
+	}
+	return list
+}
+
+func leadOverflowMessage(windowStart time.Time) Notice {
+	notice := overflowMessage(windowStart)
+	notice.Key += "/leads"
+	notice.Urgent = false
+	notice.Title = Text{ZH: "另有更多主机收到线索", EN: "There are leads about more hosts"}
+	return notice
 }
 
 func hostMessage(key string, h *Host) Notice {

@@ -4,10 +4,14 @@ import (
 	"cmp"
 	"slices"
 	"strings"
+	"time"
 
+	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/program"
+	"fengsui/internal/strutil"
+	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/soc/triage"
 )
 
@@ -43,7 +47,7 @@ type Answer struct {
 // listAnswers answers the five questions. The groups must be in time order, and the story must have its next steps.
 func listAnswers(s *HostStory, groups []storyGroup) []Answer {
 	answers := []Answer{
-		answerWayIn(s, groups), answerAccounts(groups), answerPersistence(groups), answerSpread(s), answerFirstStep(s),
+		answerWayIn(s, groups), answerAccounts(s, groups), answerPersistence(s, groups), answerSpread(s), answerFirstStep(s),
 	}
 	for i := range answers {
 		a := &answers[i]
@@ -84,6 +88,11 @@ func answerWayIn(s *HostStory, groups []storyGroup) Answer {
 			continue
 		}
 		if text := describeContext(g); text != (Text{}) {
+			if g.Context.Origin == string(program.Office) {
+				text = withValue(text, fact.Select(s.Facts, fact.Document))
+			} else if slices.Contains([]program.Kind{program.Mail, program.Browser, program.Chat}, program.Kind(g.Context.Origin)) {
+				text = withValue(text, s.listEntryFiles())
+			}
 			answer.Text = Text{ZH: text.ZH, EN: "Through " + text.EN}
 			// An application may start the same commands by itself.
 			if s.Host.Certainty != Compromised {
@@ -93,14 +102,22 @@ func answerWayIn(s *HostStory, groups []storyGroup) Answer {
 			break
 		}
 	}
+	if entry == nil && answer.Text == (Text{}) {
+		return guessWayIn(s)
+	}
 	// The session's own logon says more than a step that only has the session's source.
 	if entry == nil || len(answer.Groups) > 0 && slices.Contains(entry.Groups, answer.Groups[0]) && len(entry.Groups) == 1 {
 		return answer
 	}
-	attackerAndTitle := entry.Attacker.label() + ": " + entry.Title.EN
+	attackerAndTitle := entry.Attacker.Label() + ": " + entry.Title.EN
 	attack := Text{
-		ZH: entry.Attacker.label() + " 发起的攻击：" + entry.Title.ZH,
+		ZH: entry.Attacker.Label() + " 发起的攻击：" + entry.Title.ZH,
 		EN: "An attack from " + attackerAndTitle,
+	}
+	if page, ok := s.findEntryPage(entry); ok {
+		place := page.Describe()
+		attackerAndTitle = entry.Attacker.Label() + " on the " + place.EN + ": " + entry.Title.EN
+		attack = Text{ZH: entry.Attacker.Label() + " 通过" + place.ZH + " 发起的攻击：" + entry.Title.ZH, EN: "An attack from " + attackerAndTitle}
 	}
 	if entry.Proves == evidence.None {
 		attack = Text{ZH: "可能是 " + attack.ZH, EN: "Possibly an attack from " + attackerAndTitle}
@@ -108,6 +125,75 @@ func answerWayIn(s *HostStory, groups []storyGroup) Answer {
 	answer.Text = joinSentences(attack, answer.Text)
 	answer.Groups = appendNew(answer.Groups, entry.Groups[0])
 	return answer
+}
+
+// withValue appends the first of some facts, if any, to a phrase.
+func withValue(phrase Text, facts []fact.Fact) Text {
+	if len(facts) == 0 {
+		return phrase
+	}
+	return Text{ZH: phrase.ZH + "：" + facts[0].Value, EN: phrase.EN + ": " + facts[0].Value}
+}
+
+// findEntryPage returns the page that a step has attacked.
+func (s *HostStory) findEntryPage(entry *StoryStep) (fact.Fact, bool) {
+	for _, page := range fact.Select(s.Facts, fact.Page) {
+		if slices.Contains(entry.Groups, triage.ID(page.Group)) || page.Time.Sub(entry.First).Abs() <= time.Second {
+			return page, true
+		}
+	}
+	return fact.Fact{}, false
+}
+
+// listEntryFiles returns the files that had run by the time of the first evidence.
+func (s *HostStory) listEntryFiles() []fact.Fact {
+	return slices.DeleteFunc(fact.Select(s.Facts, fact.File), func(f fact.Fact) bool {
+		return f.Role != fact.Started && f.Role != "" || !s.isEarly(f)
+	})
+}
+
+// isEarly reports whether a fact is no later than the first evidence.
+func (s *HostStory) isEarly(f fact.Fact) bool { return f.Time.Sub(s.firstTrigger) <= time.Second }
+
+// guessWayIn names the earliest fact through which an intruder can come in. What came before it is not known.
+func guessWayIn(s *HostStory) Answer {
+	files := s.listEntryFiles()
+	for _, f := range s.Facts {
+		isFromOutside := f.Kind == fact.URL && (f.Role == fact.Download || f.Role == fact.Controller) || f.Role == fact.Attacker
+		if s.isEarly(f) && (isFromOutside || f.Kind == fact.Document || f.Kind == fact.Page || slices.Contains(files, f)) {
+			found := f.Describe()
+			return Answer{Question: WayIn, Groups: []triage.ID{triage.ID(f.Group)}, Text: Text{
+				ZH: "最早的痕迹是" + found.ZH + "，此前的经过不明",
+				EN: "The earliest trace is the " + found.EN + ". What came before it is not known",
+			}}
+		}
+	}
+	return Answer{Question: WayIn}
+}
+
+// describeFacts names the first few facts, and counts the others.
+func describeFacts(facts []fact.Fact) Text {
+	const maxDetailBytes = 120
+	var zh, en []string
+	for _, f := range facts {
+		f.Detail = strutil.Shorten(f.Detail, maxDetailBytes)
+		text := f.Describe()
+		zh = append(zh, text.ZH)
+		en = append(en, text.EN)
+	}
+	return Text{ZH: joinFirst(zh).ZH, EN: joinFirst(en).EN}
+}
+
+// addFacts adds a sentence that names some facts after its opening words, unless there are none.
+func (a *Answer) addFacts(opening Text, facts []fact.Fact) {
+	if len(facts) == 0 {
+		return
+	}
+	named := describeFacts(facts)
+	a.Text = joinSentences(a.Text, Text{ZH: opening.ZH + named.ZH, EN: opening.EN + named.EN})
+	for _, f := range facts {
+		a.Groups = appendLimited(a.Groups, triage.ID(f.Group), maxStepItems)
+	}
 }
 
 // describeContext returns the way in that the origin or the session of a group's process shows, if any. Its English
@@ -148,8 +234,11 @@ func listUsedAccounts(groups []storyGroup) (accounts []string, shownBy []triage.
 	return accounts, shownBy
 }
 
-func answerAccounts(groups []storyGroup) Answer {
+func answerAccounts(s *HostStory, groups []storyGroup) Answer {
 	accounts, shownBy := listUsedAccounts(groups)
+	for _, f := range fact.Select(s.Facts, fact.Account) {
+		accounts = appendNew(accounts, f.Value)
+	}
 	return Answer{Question: UsedAccount, Text: joinFirst(accounts), Groups: shownBy}
 }
 
@@ -172,15 +261,33 @@ func (g storyGroup) keepsAccess() bool {
 	return g.Proof.Kind == evidence.WebShell && g.Context == nil || haveCommon(techniques, persistenceTechniques)
 }
 
-func answerPersistence(groups []storyGroup) Answer {
+// listFootholds returns the facts by which an intruder can come back.
+func listFootholds(s *HostStory, groups []storyGroup) []fact.Fact {
+	return slices.DeleteFunc(slices.Clone(s.Facts), func(f fact.Fact) bool {
+		// A remote command takes a service or a task only for a moment.
+		isTransient := slices.ContainsFunc(groups, func(g storyGroup) bool {
+			return g.ID == triage.ID(f.Group) && g.Proof.Kind == evidence.RemoteExecution && g.Context != nil && g.Context.Origin == ""
+		})
+		isElevation := strings.Contains(f.Detail, `\\.\pipe\`)
+		isAutostart := (f.Kind == fact.Task || f.Kind == fact.Service) && !isTransient && !isElevation
+		return !isAutostart && f.Role != fact.WebShell && f.Role != fact.Created
+	})
+}
+
+func answerPersistence(s *HostStory, groups []storyGroup) Answer {
 	answer := Answer{Question: Persistence}
+	footholds := listFootholds(s, groups)
+	answer.addFacts(Text{EN: "Through the "}, footholds)
 	var titles []Text
 	for _, g := range groups {
 		// A remote command takes a service or a task only for a moment.
 		if !g.isLinked || !g.victimIsSelf || g.Proof.Kind == evidence.RemoteExecution {
 			continue
 		}
-		if title := titleOf(g.Group); g.keepsAccess() && !slices.Contains(titles, title) {
+		hasFact := slices.ContainsFunc(footholds, func(f fact.Fact) bool {
+			return triage.ID(f.Group) == g.ID || f.Time.Sub(g.First).Abs() < time.Millisecond
+		})
+		if title := titleOf(g.Group); g.keepsAccess() && !hasFact && !slices.Contains(titles, title) {
 			titles = append(titles, title)
 			answer.Groups = appendLimited(answer.Groups, g.ID, maxStepItems)
 		}
@@ -192,13 +299,38 @@ func answerPersistence(groups []storyGroup) Answer {
 }
 
 func answerSpread(s *HostStory) Answer {
-	answer := Answer{Question: Spread, Text: joinFirst(s.insideTargets())}
+	answer := Answer{Question: Spread, Text: joinFirst(s.listNextHosts())}
 	for i := range s.Steps {
 		if step := &s.Steps[i]; len(step.insideTargets()) > 0 {
 			answer.Groups = appendLimited(answer.Groups, step.Groups[0], maxStepItems)
 		}
 	}
+	servers := s.listCalledServers()
+	if answer.Text == (Text{}) && len(servers) > 0 {
+		answer.Text = Text{ZH: "未发现横向移动", EN: "Not known to have attacked other hosts"}
+	}
+	answer.addFacts(Text{ZH: "对外联系：", EN: "Outbound: "}, servers)
+	for _, step := range s.Steps {
+		if step.Called == triage.CalledService && step.Stage == correlate.Exfiltration && step.Attacker != nil {
+			service := step.Attacker.Label()
+			sent := Text{ZH: "经第三方服务 " + service + " 外传数据", EN: "Data has left through the third party's service " + service}
+			answer.Text = joinSentences(answer.Text, sent)
+			break
+		}
+	}
 	return answer
+}
+
+// listCalledServers returns the intruder's servers that the host has called, the control servers first.
+func (s *HostStory) listCalledServers() []fact.Fact {
+	servers := slices.DeleteFunc(fact.Select(s.Facts, fact.Address, fact.Domain), func(f fact.Fact) bool { return f.Role == fact.Attacker })
+	slices.SortStableFunc(servers, func(a, b fact.Fact) int {
+		return cmp.Or(
+			compareTrueFirst(a.Role == fact.Controller, b.Role == fact.Controller),
+			compareTrueFirst(a.Role != fact.Download, b.Role != fact.Download),
+		)
+	})
+	return servers
 }
 
 func answerFirstStep(s *HostStory) Answer {

@@ -2,11 +2,14 @@ package compromise
 
 import (
 	"cmp"
+	"context"
 	"net/netip"
 	"slices"
 	"time"
 
 	"fengsui/analyze/hostmap"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/soc/triage"
 )
 
@@ -23,8 +26,8 @@ type Assessment struct {
 
 // Assess returns the verdicts that follow from alert groups alone, the most urgent first. It applies the same rules as
 // a running node, except that no finding expires. Each group must have its ID set, and all must have the same Origin.
-// hosts joins the addresses and names of one machine.
-func Assess(groups []*triage.Group, hosts *hostmap.Table) []Assessment {
+// hosts joins the addresses and names of one machine. readTraces returns a trace for each request.
+func Assess(groups []*triage.Group, hosts *hostmap.Table, readTraces func([]*TraceRequest) []trace.Trace) []Assessment {
 	if len(groups) == 0 {
 		return nil
 	}
@@ -57,18 +60,56 @@ func Assess(groups []*triage.Group, hosts *hostmap.Table) []Assessment {
 		}
 	}
 	slices.SortFunc(ranks, compareRanks)
+	var requests []*TraceRequest
+	var involved [][]storyGroup
+	for i, r := range ranks[:min(len(ranks), maxAssessedStories)] {
+		snap := svc.newSnapshot(ix, r.host, nil /* asset directories */)
+		involved = append(involved, svc.keepInvolved(snap, svc.selectCandidates(snap, groups)))
+		requests = append(requests, svc.newTraceRequest(snap, involved[i]))
+	}
+	traces := readTraces(requests)
 	var list []Assessment
 	for i, r := range ranks {
 		snap := svc.newSnapshot(ix, r.host, nil /* asset directories */)
 		snap.Active = false // files do not show the present
 		story := HostStory{Host: snap.Host, Reasons: snap.reasons()}
 		if i < maxAssessedStories {
-			story = svc.buildStory(snap, svc.keepInvolved(snap, svc.selectCandidates(snap, groups)))
+			snap.trace = trace.Merge(snap.trace, traces[i])
+			story = svc.buildStory(snap, involved[i])
 		}
 		key := svc.hostOfRecord(r.host.entries[0].record()).Key
 		list = append(list, Assessment{Key: key, Name: cmp.Or(r.host.loggedName(), snap.Address), Story: story})
 	}
 	return list
+}
+
+// AddCheckedFacts adds the facts of a kept check to a host of this site, under the finding of one of the check's alerts. It
+// reports whether the host has that finding yet. Only the leader calls it.
+func (svc *Service) AddCheckedFacts(ctx context.Context, id ID, rule string, facts []fact.Fact) (hasFinding bool, err error) {
+	key := findingKey(sourceCheck, rule, false /* asAttacker */, "" /* source */)
+	_, err = (&follower{Service: svc}).write(ctx, func(b *batch) {
+		if b.ix.entries[id] == nil {
+			return
+		}
+		var findings []finding
+		for _, e := range b.ix.entries[id].host.entries {
+			findings = append(findings, e.record().Findings...)
+		}
+		i := slices.IndexFunc(findings, func(f finding) bool { return f.Key == key })
+		if i < 0 {
+			return
+		}
+		hasFinding = true
+		var found trace.Trace
+		for _, f := range facts {
+			f.Group = string(findings[i].Groups[0].ID)
+			if single := (trace.Trace{Facts: []fact.Fact{f}}); single.IsValid() { // masking may have broken an address
+				found.Facts = append(found.Facts, f)
+			}
+		}
+		b.addTrace(id, found, false /* isComplete */)
+	})
+	return hasFinding, err
 }
 
 func (svc *Service) selectCandidates(snap *snapshot, groups []*triage.Group) (list []triage.RecentGroup) {

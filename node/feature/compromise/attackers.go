@@ -11,8 +11,11 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/analyze/hostmap"
 	"fengsui/capture/place"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/lead"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/triage"
 )
@@ -45,6 +48,9 @@ type Attacker struct {
 	Origin  string `json:"origin" enum:"abroad,other_province,own_province,government,unknown" doc:"unknown without a table of locations"`
 	Place   string `json:"place,omitempty"`
 	Blocked bool   `json:"blocked,omitempty" doc:"a site that it has attacked confirms a block"`
+
+	Site  identity.Site   `json:"site,omitempty" doc:"the site in whose ranges the address lies"`
+	Sites []identity.Site `json:"sites,omitempty" doc:"the sites that it has attacked"`
 	Activity
 }
 
@@ -55,6 +61,8 @@ type AttackerList struct {
 	Blocked   int            `json:"blocked"`
 	Origins   map[string]int `json:"origins" doc:"the number of attackers of each origin"`
 	Partial   time.Time      `json:"partial,omitzero" doc:"attackers before this time may be missing"`
+
+	AcrossSites int `json:"across_sites,omitempty" doc:"the number of attackers that have hit several sites"`
 
 	CanLocate bool `json:"can_locate" doc:"this node has a geolocation table (places_file)"`
 }
@@ -144,7 +152,9 @@ func compareActivity(a, b *Activity) int {
 // Attackers returns a page of the outside addresses that have attacked.
 func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (AttackerList, error) {
 	groups, partial, err := svc.recentGroups(ctx, filter.Scope, hoursAgo(cmp.Or(filter.Hours, 24)),
-		func(g *triage.Group) bool { return g.HasOutsideAttacker() && strings.Contains(g.Attacker, filter.Text) })
+		func(g *triage.Group) bool {
+			return svc.hasOutsideAttacker(g) && strings.Contains(g.Attacker, filter.Text)
+		})
 	if err != nil {
 		return AttackerList{}, err
 	}
@@ -157,7 +167,11 @@ func (svc *Service) Attackers(ctx context.Context, filter RecentFilter) (Attacke
 	}
 	out := AttackerList{Total: len(index.lastOf), Origins: map[string]int{}, Partial: partial, CanLocate: svc.cfg.CanLocate}
 	for number := range index.lastOf {
-		attacker := svc.rankAttacker(index.listGroups(number))
+		own := index.listGroups(number)
+		if slices.ContainsFunc(own, func(g storyGroup) bool { return g.Origin != own[0].Origin }) {
+			out.AcrossSites++
+		}
+		attacker := svc.rankAttacker(own)
 		top.Offer(attacker)
 		out.Origins[attacker.Origin]++
 		if attacker.Blocked {
@@ -209,6 +223,10 @@ func (index *attackerIndex) listGroups(number int) []storyGroup {
 func (svc *Service) describeAttacker(groups []storyGroup) Attacker {
 	out := svc.rankAttacker(groups)
 	out.addDetails(groups)
+	for _, g := range groups {
+		out.Sites = appendNew(out.Sites, g.Origin)
+	}
+	slices.Sort(out.Sites)
 	return out
 }
 
@@ -217,8 +235,17 @@ func (svc *Service) rankAttacker(groups []storyGroup) Attacker {
 	out := Attacker{Address: groups[0].Attacker, Origin: "unknown", Activity: rankActivity(groups)}
 	out.Blocked = slices.ContainsFunc(groups, func(g storyGroup) bool { return g.blockedAddress == out.Address })
 	address, _ := netip.ParseAddr(out.Address) // an invalid address has no location
+	out.Site = svc.findAttackerSite(groups[0].Group)
+	var spread correlate.Spread
+	for _, g := range groups {
+		// One private address may be another machine at each site.
+		if g.Called == "" && (out.Site != "" || !correlate.Private(address)) {
+			spread.Add(g.Origin.String(), g.Stage, alert.Level(g.Level))
+		}
+	}
+	out.Level = int(spread.RaiseLevel(alert.Level(out.Level)))
 	// A private address that is not the site's own also counts as part of the government network.
-	if correlate.Private(address) || governmentNetwork.Contains(address) {
+	if out.Site != "" || correlate.Private(address) || governmentNetwork.Contains(address) {
 		out.Origin = "government"
 	} else if where, ok := svc.cfg.Locate(address); ok {
 		out.Place = strings.Join(strings.Fields(where.Country+" "+where.Region+" "+where.City), " ")
@@ -288,6 +315,14 @@ func (svc *Service) AttackerStory(ctx context.Context, scope triage.Scope, text 
 	out.Timeline, err = svc.buildTimeline(groups, nil)
 	out.Partial = partial
 	out.Summary = summarizeActivity(&out.Attacker.Activity, out.Steps)
+	if count := len(out.Attacker.Sites); count > 1 {
+		out.Summary.ZH += fmt.Sprintf("涉及 %d 个站点。", count)
+		out.Summary.EN += fmt.Sprintf(" It has hit %d sites.", count)
+	}
+	if site := out.Attacker.Site; site != "" {
+		out.Summary.ZH += fmt.Sprintf("该地址属于站点 %s。", svc.formatSite(site))
+		out.Summary.EN += fmt.Sprintf(" The address belongs to site %s.", svc.formatSite(site))
+	}
 	return out, err
 }
 
@@ -315,4 +350,109 @@ func summarizeActivity(activity *Activity, steps []StoryStep) Text {
 		return Text{ZH: text.ZH + "，有攻击疑似成功。", EN: text.EN + ". An attack has likely succeeded."}
 	}
 	return Text{ZH: text.ZH + "，未见得手迹象。", EN: text.EN + ". Nothing shows that an attack has succeeded."}
+}
+
+// findAttackerSite returns the site of a group's attacker, if that is another site than the one that saw the attack.
+func (svc *Service) findAttackerSite(g *triage.Group) identity.Site {
+	if svc.cfg.FindOwner == nil || !g.HasOutsidePeer() {
+		return ""
+	}
+	address, _ := netip.ParseAddr(g.Attacker) // HasOutsidePeer has checked it
+	if owner := svc.cfg.FindOwner(address); owner != g.Origin {
+		return owner
+	}
+	return ""
+}
+
+// hasOutsideAttacker reports whether a group's attacker belongs to no site. A control server counts wherever it is, so
+// that a county cannot hide one by claiming its address.
+func (svc *Service) hasOutsideAttacker(g *triage.Group) bool {
+	return g.HasOutsideAttacker() && (g.Called != "" || svc.findAttackerSite(g) == "")
+}
+
+// findAttackTarget returns the other site that a lead's alerts say was attacked, and the victim's name. Either may be empty.
+func findAttackTarget(g *triage.Group) (site identity.Site, hostName string) {
+	if g.Detector != alert.Lead {
+		return "", ""
+	}
+	return lead.ParseTarget(g.Entity)
+}
+
+// setOtherSite makes a party a host of another site, unless site is empty.
+func (svc *Service) setOtherSite(p *StoryParty, site identity.Site) {
+	if site == "" {
+		return
+	}
+	address, _ := netip.ParseAddr(p.Address) // a scan of many hosts names none
+	p.Site = site
+	p.SiteName = svc.findSiteName(site)
+	p.OtherSite = true
+	subject := hostmap.Subject{Address: address}
+	if !address.IsValid() {
+		subject.Name = p.Name
+	}
+	p.id = makeID(site, subject, false /* behindRelay */)
+}
+
+// siteAddress is an address at a site.
+type siteAddress struct {
+	site    identity.Site
+	address netip.Addr
+}
+
+// maxTargetsPerSite limits the leads about one attacker at one site, so that a sweep does not use up that site's quota.
+const maxTargetsPerSite = 16
+
+// ListAttacksBetweenSites returns a lead for each host that has recently attacked a host of another site, the strongest
+// evidence first. The same acts count as within one site.
+func (svc *Service) ListAttacksBetweenSites(ctx context.Context) ([]lead.Lead, error) {
+	groups, _, err := svc.recentGroups(ctx, "", time.Now().Add(-lookBack), func(g *triage.Group) bool {
+		return g.Proof.Kind != "" && g.Called == "" && svc.findAttackerSite(withSessionSource(g)) != ""
+	})
+	if err != nil || len(groups) == 0 {
+		return nil, err
+	}
+	isCompromised := map[siteAddress]bool{}
+	err = svc.EachCompromised("", func(site identity.Site, address netip.Addr, _ string) {
+		isCompromised[siteAddress{site, address}] = true
+	})
+	type attackerAtSite struct {
+		attacker netip.Addr
+		site     identity.Site
+	}
+	var leads []lead.Lead
+	indexes := map[attackerAtSite][]int{}
+	slices.SortFunc(groups, compareTelling)
+	for _, original := range groups {
+		g := withSessionSource(original.Group)
+		l := svc.describeAttackBetweenSites(g)
+		if !isEvidenceAgainstAttacker(g, g != original.Group) && !isCompromised[siteAddress{l.Site, l.Address}] {
+			continue
+		}
+		key := attackerAtSite{l.Address, g.Origin}
+		same := slices.IndexFunc(indexes[key], func(i int) bool {
+			return leads[i].Attack.Address == l.Attack.Address && leads[i].Attack.Name == l.Attack.Name
+		})
+		if same >= 0 {
+			known := &leads[indexes[key][same]]
+			known.First = timeutil.Earlier(known.First, l.First)
+			known.Last = timeutil.Later(known.Last, l.Last)
+		} else if len(indexes[key]) < maxTargetsPerSite {
+			indexes[key] = append(indexes[key], len(leads))
+			leads = append(leads, l)
+		}
+	}
+	return leads, err
+}
+
+func (svc *Service) describeAttackBetweenSites(g *triage.Group) lead.Lead {
+	attack := &lead.Attack{Site: g.Origin, SiteName: svc.findSiteName(g.Origin), Title: titleOf(g)}
+	attack.Address, _ = netip.ParseAddr(cmp.Or(g.Victim, g.Host)) // a log may give only a name
+	if !attack.Address.IsValid() {
+		attack.Name = truncate(hostNameOf(g))
+	}
+	logged := withLoggedTimes(g)
+	l := lead.Lead{Site: svc.findAttackerSite(g), First: logged.First, Last: logged.Last, Attack: attack, Source: g.Origin}
+	l.Address, _ = netip.ParseAddr(g.Attacker)
+	return l
 }

@@ -13,6 +13,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/lwwstore/observation"
@@ -54,7 +55,8 @@ const (
 
 // Run turns alerts into records while this node is the leader, until ctx ends. A record holds the findings about one
 // address or name of a host. A finding summarises the alerts of one detection that indicate a compromise.
-func (svc *Service) Run(ctx context.Context) error {
+// The other jobs run alongside.
+func (svc *Service) Run(ctx context.Context, others ...background.Job) error {
 	var f *follower
 	followAlerts := func(ctx context.Context) error {
 		if f == nil {
@@ -69,7 +71,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		}
 		return nil
 	}
-	svc.cfg.Jobs.Run(ctx,
+	jobs := append(slices.Clone(others),
 		background.Job{
 			Name:  "update compromised hosts",
 			Pass:  background.Every(idleInterval, followAlerts),
@@ -83,9 +85,11 @@ func (svc *Service) Run(ctx context.Context) error {
 			EveryNode: true,
 			Delay:     idleInterval,
 		},
+		svc.newTraceJob(),
 		svc.newAdoptionJob(),
 		svc.newReleaseJob(),
 	)
+	svc.cfg.Jobs.Run(ctx, jobs...)
 	return nil
 }
 
@@ -216,6 +220,7 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		minute time.Time
 	}
 	repeats := map[repeatKey]*triage.Group{}
+	triggers := map[repeatKey][]trace.Trigger{}
 	readCtx, stopReading := context.WithCancel(ctx)
 	defer stopReading()
 	missed, err := f.feed.ReadNew(readCtx, f.since, func(g *triage.Group) {
@@ -240,11 +245,16 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 		if g.Host == "" {
 			key.minute = happenedAt(g).UTC().Truncate(time.Minute)
 		}
-		if first := repeats[key]; first != nil {
+		// The first few processes and pages stay apart, because each leads to its own facts.
+		known := triggers[key]
+		if len(known) < trace.MaxTriggers {
+			triggers[key] = trace.MergeTriggers(known, []trace.Trigger{trace.NewTrigger(g, false /* asAttacker */)})
+		}
+		if first := repeats[key]; first != nil && len(triggers[key]) == len(known) {
 			first.First = timeutil.Earlier(first.First, g.First)
 			first.Last = timeutil.Later(first.Last, g.Last)
 			first.Received = timeutil.Later(first.Received, g.Received)
-			first.Context = first.Context.Merge(g.Context)
+			first.Context = MergeRepeat(first.Context, g.Context)
 			return
 		}
 		repeats[key] = g
@@ -263,12 +273,23 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 	return groups, readUntil, err
 }
 
+// MergeRepeat merges the contexts of two alerts. The result keeps the process of the first, whose time the group keeps.
+func MergeRepeat(first, repeat *triage.LogContext) *triage.LogContext {
+	if first == nil || len(first.Lineage) == 0 {
+		return first.Merge(repeat)
+	}
+	merged := *first.Merge(repeat)
+	merged.Lineage = first.Lineage
+	return &merged
+}
+
 // batch collects changes to records while the index is locked.
 type batch struct {
 	*follower
 	ix      *index
 	changes map[ID]*record // nil for a record to delete
 	added   int            // records that are new
+	stored  map[*observation.Collection[*record]]int64
 
 	listed map[senderDay]int // see countListed
 	alerts []*alert.Alert    // to be raised once the index is unlocked
@@ -276,16 +297,27 @@ type batch struct {
 
 // update lets edit change records, stores them, and notifies the duty officer of the consequences.
 func (f *follower) update(ctx context.Context, edit func(*batch)) error {
-	if err := ctx.Err(); err != nil {
-		return err
+	changed, err := f.write(ctx, edit)
+	if len(changed) > 0 {
+		f.announce(ctx, changed)
 	}
+	return err
+}
+
+// write lets edit change records, stores them, and returns their IDs.
+func (f *follower) write(ctx context.Context, edit func(*batch)) ([]ID, error) {
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	f.writing.Lock()
+	defer f.writing.Unlock()
 	b := &batch{follower: f, changes: map[ID]*record{}}
 	err := f.read(func(ix *index) { b.ix = ix; edit(b) })
 	for _, a := range b.alerts {
 		f.cfg.Raise(a)
 	}
 	if err != nil || len(b.changes) == 0 {
-		return err
+		return nil, err
 	}
 	changed := slices.Collect(maps.Keys(b.changes))
 	for ids := range slices.Chunk(changed, maxBatchSize) {
@@ -299,11 +331,10 @@ func (f *follower) update(ctx context.Context, edit func(*batch)) error {
 			}
 		}
 		if err := errors.Join(f.store(f.cfg.Storage.Reported, reported), f.store(f.cfg.Storage.Derived, derived)); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	f.announce(ctx, changed)
-	return nil
+	return changed, nil
 }
 
 func (f *follower) store(to *observation.Collection[*record], records map[string]*record) error {
@@ -397,7 +428,9 @@ func (b *batch) holdExecution(g *triage.Group, source ID) {
 }
 
 func (b *batch) addHeldExecutions() {
-	for id, held := range b.heldExecutions {
+	// The order decides which group a finding shows, so it must be the same in every run.
+	for _, id := range slices.Sorted(maps.Keys(b.heldExecutions)) {
+		held := b.heldExecutions[id]
 		g := held.group
 		if source := b.findSource(held); b.ix.wasCompromised(source, g.First) {
 			victim, _ := b.victimOf(g)
@@ -471,14 +504,26 @@ func (b *batch) hasSpace(site identity.Site, strength evidence.Strength) bool {
 	if b.cfg.Storage.Reported == nil { // the batch is from Assess, which stores nothing
 		return true
 	}
-	stored := b.cfg.Storage.Derived.Len()
+	collection := b.cfg.Storage.Derived
 	if site == b.cfg.Site {
-		stored = b.cfg.Storage.Reported.Len()
+		collection = b.cfg.Storage.Reported
 	}
+	stored := b.countStored(collection)
 	if strength == evidence.Conclusive {
 		return int(stored)+b.added < maxRecords
 	}
 	return int(stored)+b.added < maxSuspectRecords
+}
+
+// countStored reads the size of a collection once for each batch, because that takes a transaction.
+func (b *batch) countStored(collection *observation.Collection[*record]) int64 {
+	if b.stored == nil {
+		b.stored = map[*observation.Collection[*record]]int64{}
+	}
+	if _, isKnown := b.stored[collection]; !isKnown {
+		b.stored[collection] = collection.Len()
+	}
+	return b.stored[collection]
 }
 
 // rejoin updates the host keys and addresses of this site's records. Records with the same key belong to one host.

@@ -16,6 +16,8 @@ func isGraveSuccess(g *triage.Group) bool {
 		return false
 	case g.Proof.Victim == evidence.Conclusive:
 		return true
+	case g.Detector == sourceCheck: // the level carries the certainty of the check
+		return g.Level <= int(alert.High)
 	case g.Level != int(alert.Critical):
 		return false
 	case g.Detector == alert.Sigma:

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/triage"
@@ -26,7 +27,12 @@ func (p party) id(site identity.Site) ID { return makeID(site, p.subject, p.behi
 
 // happenedAt returns the time of a group's newest packet or event. It is not the time of detection, because the leases
 // in a replayed capture or an old log are recorded with their own times too.
-func happenedAt(g *triage.Group) time.Time { return cmp.Or(g.Packet, g.Last) }
+func happenedAt(g *triage.Group) time.Time {
+	if g.Detector == alert.Lead && g.Context != nil { // a lead may be about last week's holder of an address
+		return cmp.Or(g.Context.LastLogged, g.Last)
+	}
+	return cmp.Or(g.Packet, g.Last)
+}
 
 // subjectIn returns the host that had an address at the time of a group's newest alert. Only a site itself knows when
 // its addresses were reassigned, so a host of another site is identified by the address alone.
@@ -191,6 +197,9 @@ func (b *batch) findRecord(g *triage.Group, p party) ID {
 	}
 	short := hostmap.Subject{Name: hostNameOf(g)}
 	for _, subject := range []hostmap.Subject{{Address: p.subject.Address}, {Name: fullNameOf(g)}, short} {
+		if subject == p.subject || subject == (hostmap.Subject{}) {
+			continue
+		}
 		earlierID := makeID(g.Origin, subject, false /* behindRelay */)
 		r := b.writable(earlierID)
 		if r == nil || r.Domain != "" && g.HostDomain != "" && r.Domain != g.HostDomain {

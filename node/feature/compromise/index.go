@@ -13,6 +13,7 @@ import (
 	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/triage"
 )
@@ -35,6 +36,8 @@ type host struct {
 	hostKey
 	entries []*entry // the one with the earliest finding first
 	verdict verdict
+	// cachedFacts is filled by ListHostFacts, and is valid until the verdict is computed again.
+	cachedFacts []fact.Fact
 }
 
 type hostKey struct {
@@ -62,6 +65,7 @@ type index struct {
 	pending    map[change]*record // nil for a deleted record
 	invalid    atomic.Uint64      // counts the records that were dropped as invalid
 	hasRecords atomic.Bool
+	changed    chan struct{} // closed at the next change; nil while nobody watches
 
 	mu          sync.Mutex
 	entries     map[ID]*entry
@@ -98,9 +102,30 @@ func newIndex(log actlog.Log, alerts Triage) *index {
 
 func (ix *index) noteChange(c change, r *record) {
 	ix.pendingMu.Lock()
-	defer ix.pendingMu.Unlock()
 	ix.pending[c] = r
 	ix.hasRecords.Store(true)
+	ix.pendingMu.Unlock()
+	ix.wakeWatchers()
+}
+
+func (ix *index) wakeWatchers() {
+	ix.pendingMu.Lock()
+	defer ix.pendingMu.Unlock()
+	if ix.changed != nil {
+		close(ix.changed)
+		ix.changed = nil
+	}
+}
+
+// WatchHosts returns a channel that is closed when a record next changes, or a verdict is computed again.
+func (svc *Service) WatchHosts() <-chan struct{} {
+	ix := svc.index
+	ix.pendingMu.Lock()
+	defer ix.pendingMu.Unlock()
+	if ix.changed == nil {
+		ix.changed = make(chan struct{})
+	}
+	return ix.changed
 }
 
 var undecided = &decisions{}
@@ -292,9 +317,11 @@ func (ix *index) reevaluate(now time.Time) {
 	// The dependents come last, when it is known which hosts are compromised.
 	for _, h := range slices.AppendSeq(slices.Collect(maps.Keys(ix.stale)), maps.Keys(ix.dependents)) {
 		h.verdict = ix.evaluate(h, now)
+		h.cachedFacts = nil
 		ix.nextExpiry = timeutil.Earlier(ix.nextExpiry, h.verdict.expires)
 	}
 	ix.stale = map[*host]bool{}
+	ix.wakeWatchers()
 }
 
 func (h *host) hasRemoteExecution() bool {

@@ -6,6 +6,7 @@ import (
 
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
+	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/soc/triage"
 )
 
@@ -100,4 +101,17 @@ func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views dire
 		found.Address = ""
 	}
 	return KnownHost{Address: cmp.Or(found.Address, named.Address), Name: cmp.Or(found.publicName, named.Name)}
+}
+
+// ReadFacts returns the facts of those hosts that are still listed. It is much cheaper than [Service.HostStory].
+func (svc *Service) ReadFacts(hosts ...Host) (map[ID][]fact.Fact, error) {
+	facts := map[ID][]fact.Fact{}
+	err := svc.read(func(ix *index) {
+		for i := range hosts {
+			if e := ix.entries[hosts[i].ID]; e != nil && svc.isVisible(e.host, "") {
+				facts[e.id] = e.host.listFacts()
+			}
+		}
+	})
+	return facts, err
 }

@@ -180,6 +180,13 @@ func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (Hos
 			filter.States = []string{string(Cleaned), string(FalsePositive)}
 		}
 	}
+	var members map[ID]bool // nil unless the text names a campaign
+	if id, ok := strings.CutPrefix(strings.TrimSpace(filter.Text), campaignQueryPrefix); ok {
+		filter.Text = ""
+		if members, err = svc.collectMemberIDs(filter.Scope, ID(id)); err != nil {
+			return HostList{}, err
+		}
+	}
 	out := HostList{Hosts: []Host{}}
 	scopeSite, _ := filter.Scope.Site()
 	scopeSite = cmp.Or(scopeSite, svc.cfg.Site)
@@ -195,7 +202,7 @@ func (svc *Service) List(ctx context.Context, filter HostFilter, owns Owns) (Hos
 			if isStillIsolated {
 				out.StillIsolated++
 			}
-			if filter.matches(&h.verdict) && (isStillIsolated || !filter.StillIsolated) {
+			if filter.matches(&h.verdict) && (isStillIsolated || !filter.StillIsolated) && (members == nil || members[h.id()]) {
 				matching = append(matching, h)
 			}
 		}
@@ -375,7 +382,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Role:        h.role(asset),
 		First:       v.first,
 		Last:        v.last,
-		Active:      !v.state.IsClosed() && time.Since(v.lastHappened) < activeWindow && v.last.After(v.contained),
+		Active:      !v.state.IsClosed() && !v.restsOnChecks() && time.Since(v.lastHappened) < activeWindow && v.last.After(v.contained),
 		Confirmed:   v.confirmed,
 		Reopened:    v.reopened,
 		Contained:   v.contained,

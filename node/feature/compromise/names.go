@@ -1,6 +1,11 @@
 package compromise
 
-import "cmp"
+import (
+	"cmp"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/compromise/lead"
+)
 
 // Name returns the display name of the certainty that a host is compromised.
 func (c Certainty) Name() Text {
@@ -37,6 +42,8 @@ var sourceNames = map[string]Text{
 	sourceTraffic:    {ZH: "流量", EN: "traffic"},
 	sourceLog:        {ZH: "主机日志", EN: "host log"},
 	sourceWindowsLog: {ZH: "Windows 日志", EN: "Windows log"},
+	sourceLead:       {ZH: "线索", EN: "lead"},
+	sourceCheck:      {ZH: "排查", EN: "check"},
 	sourceIntel:      {ZH: "威胁情报", EN: "threat intelligence"},
 	sourceHoneypot:   {ZH: "蜜罐", EN: "honeypot"},
 	sourcePlatform:   {ZH: "其他平台", EN: "another platform"},
@@ -49,3 +56,14 @@ var sourceNames = map[string]Text{
 // SourceName returns the display name of a source of evidence, such as traffic or a firewall. An unknown source is
 // shown as it is.
 func SourceName(source string) Text { return cmp.Or(sourceNames[source], Text{ZH: source, EN: source}) }
+
+func (svc *Service) findSiteName(site identity.Site) string {
+	if svc.cfg.FindSiteName == nil {
+		return ""
+	}
+	return truncate(svc.cfg.FindSiteName(site))
+}
+
+func (svc *Service) formatSite(site identity.Site) string {
+	return lead.FormatSite(site, svc.findSiteName(site))
+}

@@ -2,6 +2,7 @@ package compromise
 
 import (
 	"cmp"
+	"encoding/hex"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -18,6 +19,8 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/strutil"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/lead"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/soc/triage"
 )
 
@@ -38,7 +41,7 @@ type ID string
 
 func digest(parts ...any) string {
 	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q", parts))
-	return fmt.Sprintf("%x", sum[:10])
+	return hex.EncodeToString(sum[:10])
 }
 
 func makeID(site identity.Site, subject hostmap.Subject, behindRelay bool) ID {
@@ -58,7 +61,7 @@ func (id ID) split() (site identity.Site, key string) {
 // may only be added. A stored record is shared among goroutines: modify only a copy.
 //
 // A record holds only data that the sites above have already received in alerts, whose personal data is masked at their
-// origin, and the name that [Service.shareableName] allows.
+// origin, the name that [Service.shareableName] allows, and a trace, which is masked like the answer to a search.
 type record struct {
 	Subject hostmap.Subject `json:"subject"`
 	// BehindRelay means that the subject is a relay, such as a proxy, and that the findings are about unknown hosts
@@ -81,6 +84,8 @@ type record struct {
 	// ListedBy is the sender of logs against whose daily limit the record was counted, at the time ListedAt.
 	ListedBy string    `json:"listed_by,omitempty"`
 	ListedAt time.Time `json:"listed_at,omitzero"`
+	// Trace holds the facts and the processes that the host's stored events have shown.
+	Trace *trace.Trace `json:"trace,omitempty"`
 }
 
 // finding summarises all alerts of one detection about one subject. It holds no count, so that processing an alert
@@ -103,6 +108,9 @@ type finding struct {
 	Account string    `json:"account,omitempty"`
 	First   time.Time `json:"first"`
 	Last    time.Time `json:"last"`
+	// PeerSite is set if the peer is a host of another site, which the subject has attacked.
+	PeerSite identity.Site `json:"peer_site,omitempty"`
+	PeerName string        `json:"peer_name,omitempty"` // of that host, if its address is unknown
 	// Groups holds the first alert group and the newest ones.
 	Groups []groupSpan `json:"groups"`
 	// Senders is empty if no alert has named the sender of a log.
@@ -121,8 +129,19 @@ type finding struct {
 	// FirstLogged and LastLogged are the events' own times, if they were read long after they were written.
 	FirstLogged time.Time `json:"first_logged,omitzero"`
 	LastLogged  time.Time `json:"last_logged,omitzero"`
+	// Triggers describes the events of the first alerts that differ, and of the newest.
+	Triggers []trace.Trigger `json:"triggers,omitempty"`
+	// Entry keeps the way in when the alerts have expired.
+	Entry entryContext `json:"entry,omitzero"`
 	// Steps is set only in the finding that stands for a whole chain. It lists the findings that are linked.
 	Steps []chainStep `json:"steps,omitempty"`
+}
+
+// entryContext holds the fields of a [triage.LogContext] that show how an intruder has come in.
+type entryContext struct {
+	Origin        string `json:"origin,omitempty"`
+	SessionKind   string `json:"session_kind,omitempty"`
+	SessionSource string `json:"session_source,omitempty"`
 }
 
 // groupSpan is the ID and time span of an alert group, which is a set of similar alerts that are triaged together.
@@ -142,6 +161,8 @@ const (
 	sourceIntel      = "intel"
 	sourceHoneypot   = "honeypot"
 	sourcePlatform   = "platform"
+	sourceLead       = "lead"
+	sourceCheck      = lead.CheckDetector
 )
 
 // sourceOf returns the kind of data in which a group's alerts were found.
@@ -151,6 +172,10 @@ func sourceOf(g *triage.Group) string {
 		return cmp.Or(g.ReporterKind, sourcePlatform)
 	case g.Detector == alert.Intel:
 		return sourceIntel
+	case g.Detector == alert.Lead:
+		return sourceLead
+	case g.Detector == lead.CheckDetector:
+		return sourceCheck
 	case g.Detector == "decoy":
 		return sourceHoneypot
 	// A correlation has no log source of its own.
@@ -206,10 +231,12 @@ func newFinding(g *triage.Group, asAttacker bool, peerID ID) finding {
 		f.Commands = RolloutCommands(g)
 	}
 	f.Groups = []groupSpan{{ID: g.ID, First: f.First, Last: f.Last}}
+	f.Triggers = []trace.Trigger{trace.NewTrigger(g, asAttacker)}
 	kind := g.Proof.Kind
 	if asAttacker {
 		f.Strength = g.Proof.Attacker.Stronger(evidence.Suspicious)
 		f.Peer = g.Victim
+		f.PeerSite, f.PeerName = findAttackTarget(g)
 		// Most threat kinds describe the harm to the victim, so the attacker gets the generic kind Attacking.
 		if kind != evidence.Worm && kind != evidence.CredentialTheft {
 			kind = evidence.Attacking
@@ -233,6 +260,7 @@ func findingKey(detector, rule string, asAttacker bool, source ID) string {
 func (f *finding) setContext(c *triage.LogContext) {
 	f.FirstLogged = c.FirstLogged
 	f.LastLogged = c.LastLogged
+	f.Entry = entryContext{truncate(c.Origin), truncate(c.SessionKind), truncate(c.SessionSource)}
 	f.IsCommunity = c.IsCommunity
 	f.IsScripted = c.Execution == string(activity.Scripted) || c.Execution == string(activity.Loaded)
 	// A module with many functions must not become a chain by being loaded. An attacker's chains are on another host.
@@ -288,7 +316,8 @@ func (f *finding) covers(other *finding, resolution time.Duration) bool {
 	isNowStarted := f.IsScripted && !other.IsScripted
 	isNowLive := !f.LastLogged.IsZero() && other.lastHappened().Sub(f.LastLogged) > resolution
 	hasNewCommand := !slices.Equal(triage.MergeCommands(f.Commands, other.Commands), f.Commands)
-	addsContext := hasNewChain || hasNewCommand || isNowStarted || isNowLive
+	hasNewTrigger := len(trace.MergeTriggers(f.Triggers, other.Triggers)) > len(f.Triggers)
+	addsContext := hasNewTrigger || hasNewChain || hasNewCommand || isNowStarted || isNowLive
 	return !isStronger && !isLater && !needsGroup && !addsContext && f.coversSender(other, resolution)
 }
 
@@ -325,6 +354,8 @@ func mergeFindings(stored, added finding) finding {
 	merged.Senders = mergeSenders(&stored, &added)
 	merged.Chains = triage.MergeChains(stored.Chains, added.Chains)
 	merged.Commands = triage.MergeCommands(stored.Commands, added.Commands)
+	merged.Triggers = trace.MergeTriggers(stored.Triggers, added.Triggers)
+	merged.Entry = cmp.Or(stored.Entry, added.Entry)
 	merged.IsScripted = stored.IsScripted && added.IsScripted
 	merged.FirstLogged = timeutil.Earlier(stored.FirstLogged, added.FirstLogged)
 	merged.LastLogged = time.Time{}
@@ -352,7 +383,7 @@ func (r *record) isValid(id ID) bool {
 		return false
 	}
 	if !areShort(r.Subject.Name, r.HostKey, r.Name, r.Asset, r.ListedBy, string(r.Role), r.Domain, string(r.Ambiguity)) ||
-		len(r.VLANs) > maxVLANs {
+		len(r.VLANs) > maxVLANs || !r.Trace.IsValid() {
 		return false
 	}
 	return !slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.isValid(site) })
@@ -376,10 +407,15 @@ func (f *finding) isValid(site identity.Site) bool {
 		}
 	}
 	return arePlausible(f.First, f.Last) && areShort(f.Key, f.Title.ZH, f.Title.EN, f.Threat.Family.ZH,
-		f.Threat.Family.EN, string(f.Threat.Kind), string(f.Stage), f.Source, f.Peer, string(f.PeerID), f.Account)
+		f.Threat.Family.EN, string(f.Threat.Kind), string(f.Stage), f.Source, f.Peer, string(f.PeerID), f.Account,
+		string(f.PeerSite), f.PeerName)
 }
 
 func (f *finding) hasValidContext() bool {
+	hasBadTrigger := slices.ContainsFunc(f.Triggers, func(t trace.Trigger) bool { return !t.IsValid() })
+	if hasBadTrigger || len(f.Triggers) > trace.MaxTriggers || !areShort(f.Entry.Origin, f.Entry.SessionKind, f.Entry.SessionSource) {
+		return false
+	}
 	hasLongStep := slices.ContainsFunc(f.Steps, func(s chainStep) bool { return !areShort(s.Key, string(s.Stage)) })
 	return len(f.Chains) <= triage.MaxChains && areShort(f.Chains...) && areShort(f.Techniques, f.CVEs) &&
 		len(f.Commands) <= triage.MaxCommands && areShort(f.Commands...) && len(f.Steps) <= maxFindings && !hasLongStep &&

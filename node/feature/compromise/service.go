@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/netip"
+	"sync"
 	"sync/atomic"
 	"time"
 
@@ -14,6 +15,9 @@ import (
 	"fengsui/capture/place"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/lead"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/limits"
 	"fengsui/node/siem/blocking/blockstate"
@@ -82,10 +86,21 @@ type Config struct {
 	EachOpenCase func(ctx context.Context, visit func(Case)) error
 	// Locate returns the location of a public address.
 	Locate func(netip.Addr) (place.Place, bool)
+	// FindPrevalence returns the result of the search for a fact, and must not call the Service. It may be nil.
+	FindPrevalence func(fact.Key) (fact.Prevalence, bool)
+	// ListLeads returns the leads about the hosts of this subtree. It may be nil.
+	ListLeads func() ([]lead.Lead, error)
+	// ReadTrace builds the trace of a host from this site's stored events. listed holds the hosts that have a verdict.
+	// With an error, the result is what could be read. If it is nil, only alerts give facts.
+	ReadTrace func(ctx context.Context, request *TraceRequest, listed map[netip.Addr]bool) (trace.Trace, error)
 	// CanLocate is false if the node has no geolocation table, so that Locate finds nothing.
 	CanLocate bool
 	// Sites returns the codes of the sites that exist below this one.
 	Sites func() (map[identity.Site]bool, error)
+	// FindOwner returns the one site whose ranges contain an address, or "". It may be nil.
+	FindOwner func(netip.Addr) identity.Site
+	// FindSiteName returns the name of a site, or "". It may be nil.
+	FindSiteName func(identity.Site) string
 	// Isolations returns the effect of each isolation at this site and below.
 	Isolations func() (map[blockstate.Key]*blockstate.Effect, error)
 	// ReadBlocks returns a test of whether an address is blocked at a site. It may be nil.
@@ -102,7 +117,12 @@ type Service struct {
 	cfg   Config
 	index *index
 
-	refused atomic.Uint64
+	// writing is held from reading a record until its new version is stored.
+	writing sync.Mutex
+
+	refused       atomic.Uint64
+	tracedHosts   atomic.Int64
+	untracedHosts atomic.Uint64 // the most hosts above suspect that had no space for a trace at one time
 }
 
 // New returns a Service that holds the stored records. Call it before the observation store runs.
@@ -156,5 +176,8 @@ func (svc *Service) isVisible(h *host, scope triage.Scope) bool {
 
 // ListLimits returns the usage of the records, against the limit from which only conclusive evidence is taken.
 func (svc *Service) ListLimits() []limits.Fixed {
-	return []limits.Fixed{{Name: "evidence of compromise", Used: svc.RecordCount(), Max: maxSuspectRecords, Lost: svc.Refused()}}
+	return []limits.Fixed{
+		{Name: "evidence of compromise", Used: svc.RecordCount(), Max: maxSuspectRecords, Lost: svc.Refused()},
+		{Name: "hosts with facts of an intrusion", Used: svc.tracedHosts.Load(), Max: maxTracedHosts, Lost: svc.untracedHosts.Load()},
+	}
 }

@@ -20,7 +20,8 @@ import (
 // Acts that span minChainStages together with one severe finding raise the suspicion, but make no conclusive chain.
 const (
 	maxChainsWithHeldSteps = 2000
-	maxHeldStepsPerChain   = 8
+	maxHeldRulesPerChain   = 16
+	maxHeldRepeatsPerChain = 8 // further steps of a held rule, each with another server
 	minSevereStages        = 2
 )
 
@@ -49,11 +50,26 @@ func isExcusedEvidence(g *triage.Group) bool {
 func (b *batch) holdStep(g *triage.Group) {
 	for _, id := range g.Context.Chains {
 		held, _ := b.heldSteps.Get(id)
-		isRepeat := slices.ContainsFunc(held, func(other *triage.Group) bool { return other.Rule == g.Rule })
-		if !isRepeat && len(held) < maxHeldStepsPerChain {
+		if canHoldStep(held, g) {
 			b.heldSteps.Add(id, append(held, g))
 		}
 	}
+}
+
+// canHoldStep reports whether a step is new to its chain and fits. A program often tests its connection before it calls
+// its control server, so a rule is held once for each server.
+func canHoldStep(held []*triage.Group, g *triage.Group) bool {
+	rules := map[string]bool{}
+	for _, other := range held {
+		if other.Rule == g.Rule && other.Attacker == g.Attacker {
+			return false
+		}
+		rules[other.Rule] = true
+	}
+	if rules[g.Rule] {
+		return len(held)-len(rules) < maxHeldRepeatsPerChain
+	}
+	return len(rules) < maxHeldRulesPerChain
 }
 
 // addHeldSteps turns the held steps of intruders' chains into findings, for the hosts whose records have changed.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
@@ -14,6 +15,10 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/lead"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/triage"
@@ -22,13 +27,17 @@ import (
 // HostStory holds the verdict on a host, the timeline of its alerts, and the recommended next steps. The verdict
 // states whether the host is compromised. A host is closed once it is marked as cleaned or as a false positive.
 type HostStory struct {
-	Host    Host      `json:"host"`
-	Summary Text      `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
-	Answers []Answer  `json:"answers" doc:"the way in, the accounts, persistence, the spread and the first step"`
-	Reasons []Reason  `json:"reasons" doc:"why the host has its certainty, the most telling first"`
-	Next    []NextAct `json:"next" doc:"what to do, in order; for a closed host at most its release"`
+	Host         Host        `json:"host"`
+	Summary      Text        `json:"summary" doc:"one or two sentences that say only what the evidence shows"`
+	Answers      []Answer    `json:"answers" doc:"the way in, the accounts, persistence, the spread and the first step"`
+	Reasons      []Reason    `json:"reasons" doc:"why the host has its certainty, the most telling first"`
+	Next         []NextAct   `json:"next" doc:"what to do, in order; for a closed host at most its release"`
+	Facts        []fact.Fact `json:"facts,omitempty" doc:"documents, pages, files, servers, tasks and accounts, the earliest first"`
+	FactsPartial bool        `json:"facts_partial,omitempty" doc:"the host has more facts, processes or events than are kept"`
 	Timeline
 	Processes []StoryProcess `json:"processes,omitempty" doc:"the process tree behind the alerts, each parent before its children"`
+
+	WhoElse []fact.SearchedFact `json:"who_else,omitempty" doc:"how usual the searched facts are, and which hosts have them"`
 
 	Isolation *blockstate.Effect `json:"isolation,omitempty" doc:"where it is cut off, by whom and until when"`
 	Orders    []orders.Status    `json:"orders,omitempty" doc:"to isolate it, the oldest first; also those that have ended"`
@@ -37,6 +46,8 @@ type HostStory struct {
 	Links     []hostmap.HostLink `json:"links,omitempty" doc:"why its addresses and names belong together; only at its own site"`
 	History   []HostDecision     `json:"history" doc:"people's decisions at every tier, the oldest first"`
 	Notice    string             `json:"notice,omitempty" doc:"why the host's site does not know what was decided above it"`
+
+	firstTrigger time.Time // the own time of the earliest event that is evidence
 }
 
 // Reason is one reason for a verdict.
@@ -56,6 +67,7 @@ type snapshot struct {
 	ids         []ID
 	records     map[ID]*record
 	grounds     []ground // the findings that support the verdict; their entry field must not be used
+	trace       trace.Trace
 	history     []HostDecision
 	isolation   *blockstate.Effect
 	confirmedBy identity.Site // the site at which a person has confirmed the compromise
@@ -93,6 +105,7 @@ func (svc *Service) IdentifyHost(ref string) (Host, []ID, error) {
 
 func (svc *Service) newSnapshot(ix *index, h *host, views directories) *snapshot {
 	snap := &snapshot{Host: svc.describe(h, views), records: map[ID]*record{}, grounds: h.verdict.grounds}
+	snap.trace = trace.Merge(h.listTraces()...)
 	snap.isolation = ix.findIsolation(h)
 	for _, e := range h.entries {
 		d := ix.decisionsOn(e.id)
@@ -185,6 +198,10 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 		return HostStory{}, err
 	}
 	out := svc.buildStory(snap, involved)
+	svc.noteAddressOwners(&out)
+	if err := svc.markDoneBlocks(&out); err != nil {
+		return HostStory{}, err
+	}
 	if owns == nil { // a unit does not learn of the site's devices
 		if err := svc.addIsolation(&out, snap); err != nil {
 			return HostStory{}, err
@@ -219,15 +236,53 @@ func (svc *Service) buildStory(snap *snapshot, involved []storyGroup) HostStory 
 		groups[i].Group = withLoggedTimes(groups[i].Group)
 	}
 	out := HostStory{Host: snap.Host, Reasons: snap.reasons(), Addresses: snap.addresses(), History: snap.mergedHistory()}
+	out.Facts = snap.trace.Facts
+	out.FactsPartial = snap.trace.IsPartial
+	for _, ev := range listEvidence(snap.grounds) {
+		out.firstTrigger = timeutil.Earlier(out.firstTrigger, ev.At)
+	}
 	out.Timeline = svc.mergeSteps(groups)
 	out.Omitted += len(involved) - len(selected)
 	slices.SortStableFunc(groups, func(a, b storyGroup) int { return a.First.Compare(b.First) })
 	markLinked(groups)
-	out.Processes = buildProcessTree(groups)
+	out.Processes = buildProcessTree(snap, groups)
 	out.Summary = summarize(&out)
 	out.Next = planNextActs(&out, groups)
 	out.Answers = listAnswers(&out, groups)
 	return out
+}
+
+// noteAddressOwners warns where the advice is to block an address of another site.
+func (svc *Service) noteAddressOwners(s *HostStory) {
+	for i, next := range s.Next {
+		address, err := netip.ParseAddr(next.Address)
+		if next.Action != "block" || err != nil || svc.cfg.FindOwner == nil {
+			continue
+		}
+		if owner := svc.cfg.FindOwner(address); owner != "" && owner != s.Host.Site {
+			s.Next[i].Note = Text{
+				ZH: fmt.Sprintf("该地址属于站点 %s，封禁前请先与其联系", svc.formatSite(owner)),
+				EN: fmt.Sprintf("The address belongs to site %s: ask there before you block it", svc.formatSite(owner)),
+			}
+		}
+	}
+}
+
+// markDoneBlocks marks the advice to block an address that is blocked.
+func (svc *Service) markDoneBlocks(s *HostStory) error {
+	isOpenBlock := func(next NextAct) bool { return next.Action == "block" && !next.Done }
+	if svc.cfg.ReadBlocks == nil || !slices.ContainsFunc(s.Next, isOpenBlock) {
+		return nil
+	}
+	isBlocked, err := svc.cfg.ReadBlocks()
+	if err != nil {
+		return err
+	}
+	for i, next := range s.Next {
+		s.Next[i].Done = next.Done || isOpenBlock(next) && isBlocked(s.Host.Site, next.Address)
+	}
+	s.Answers[len(s.Answers)-1].Text = answerFirstStep(s).Text
+	return nil
 }
 
 // withLoggedTimes returns a group that has the times of its events, also if these were read from an old log.
@@ -286,12 +341,11 @@ func (svc *Service) groupsOfHost(ctx context.Context, snap *snapshot) ([]storyGr
 	return svc.keepInvolved(snap, recent), horizon, nil
 }
 
-// newCandidateFilter returns a cheap test for the groups that may involve a host. An address or a name may also have
-// been another host's.
-func (svc *Service) newCandidateFilter(snap *snapshot) func(*triage.Group) bool {
+// listIdentifiers returns the addresses and the short names that a host has or has had.
+func (svc *Service) listIdentifiers(snap *snapshot) (addresses, names []string) {
 	first := snap.records[snap.ids[0]]
-	addresses := snap.addresses()
-	names := appendNew(slices.Clone(snap.FormerNames), hostmap.HostName(snap.HostName))
+	addresses = snap.addresses()
+	names = appendNew(slices.Clone(snap.FormerNames), hostmap.HostName(snap.HostName))
 	for _, r := range snap.records {
 		names = appendNew(names, hostmap.HostName(r.Subject.Name))
 	}
@@ -301,6 +355,13 @@ func (svc *Service) newCandidateFilter(snap *snapshot) func(*triage.Group) bool 
 			names = appendNew(names, link.Name)
 		}
 	}
+	return addresses, names
+}
+
+// newCandidateFilter returns a cheap test for the groups that may involve a host. An address or a name may also have
+// been another host's.
+func (svc *Service) newCandidateFilter(snap *snapshot) func(*triage.Group) bool {
+	addresses, names := svc.listIdentifiers(snap)
 	return func(g *triage.Group) bool {
 		isSessionSource := g.Context != nil && slices.Contains(addresses, g.Context.SessionSource)
 		return g.Origin == snap.Site && (slices.Contains(addresses, g.Victim) || slices.Contains(addresses, g.Attacker) ||
@@ -327,7 +388,7 @@ func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []
 	// rating that applies to this host.
 	for _, r := range recent {
 		g := storyGroup{Group: withSessionSource(r.Group)}
-		g.victimIsSelf = isSelf(svc.victimOf(g.Group))
+		g.victimIsSelf = isSelf(svc.victimOf(g.Group)) || snap.Site != svc.cfg.Site && svc.isReportedVictim(snap, g.Group)
 		g.attackerIsSelf = isSelf(svc.attackerOf(g.Group))
 		if g.victimIsSelf {
 			g.proves = g.Proof.Victim
@@ -341,6 +402,24 @@ func (svc *Service) keepInvolved(snap *snapshot, recent []triage.RecentGroup) []
 		}
 	}
 	return list
+}
+
+// isReportedVictim reports whether a host of a site below is the victim of a group. Only that site can join names and
+// addresses, so its records say under which of them the host is known.
+func (svc *Service) isReportedVictim(snap *snapshot, g *triage.Group) bool {
+	victim, ok := svc.victimOf(g)
+	if !ok || victim.behindRelay != snap.BehindRelay {
+		return false
+	}
+	for _, r := range snap.records {
+		isEvidence := slices.ContainsFunc(r.Findings, func(f finding) bool { return !f.AsAttacker && f.hasGroup(g.ID) })
+		hasAddress := r.Address.IsValid() && r.Address == victim.subject.Address
+		hasName := victim.subject.Name != "" && hostmap.MayBeSameName(cmp.Or(r.fullName(), r.Name), fullNameOf(g))
+		if isEvidence || r.Ambiguity == "" && (hasAddress || hasName) {
+			return true
+		}
+	}
+	return false
 }
 
 // isAbout reports whether a record is about a party. Since is the time at which a host took its address over from
@@ -401,7 +480,10 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 
 			Techniques: found.Techniques,
 			CVEs:       found.CVEs,
-			Context:    &triage.LogContext{FirstLogged: found.FirstLogged, LastLogged: found.LastLogged},
+			Context: &triage.LogContext{
+				FirstLogged: found.FirstLogged, LastLogged: found.LastLogged,
+				Origin: found.Entry.Origin, SessionKind: found.Entry.SessionKind, SessionSource: found.Entry.SessionSource,
+			},
 		}
 		g.Proof.Kind = found.Threat.Kind
 		g.Account = found.Account
@@ -409,6 +491,9 @@ func (s *snapshot) olderGroups(present []storyGroup) (list []storyGroup) {
 		if found.AsAttacker {
 			g.Attacker, g.AttackerInside = s.Address, true
 			g.Victim, g.VictimInside = found.Peer, found.PeerID != ""
+			if found.PeerSite != "" {
+				g.Detector, g.Entity = alert.Lead, lead.FormatTarget(found.PeerSite, found.PeerName)
+			}
 		} else {
 			g.Attacker, g.AttackerInside = found.Peer, found.PeerID != ""
 			g.Victim, g.VictimInside = s.Address, true
@@ -484,6 +569,8 @@ func describeGrounds(grounds []ground, addresses []string) (list []Reason) {
 			ZH: fmt.Sprintf("涉及 %d 个攻击阶段", stages),
 			EN: fmt.Sprintf("The findings span %d stages of an attack", stages),
 		}})
+	case len(grounds) > 0 && grounds[0].isGraveSuspicion() && grounds[0].Source == sourceCheck:
+		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{ZH: "排查结论为高可疑", EN: "A check has found it highly suspect"}})
 	case len(grounds) > 0 && grounds[0].isGraveSuspicion():
 		list = append(list, Reason{Strength: evidence.Suspicious, Text: Text{
 			ZH: "该攻击危害严重，且已得手",

@@ -2,7 +2,6 @@ package compromise
 
 import (
 	"cmp"
-	"maps"
 	"net/netip"
 	"slices"
 	"time"
@@ -11,7 +10,6 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
-	"fengsui/internal/timeutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -81,17 +79,6 @@ func compareRegions(a, b RegionHosts) int {
 		cmp.Compare(a.Site, b.Site))
 }
 
-// Campaign is the same malware or controller on hosts of several sites.
-type Campaign struct {
-	Threat      Text            `json:"threat"`
-	Controllers []string        `json:"controllers,omitempty" doc:"public addresses that its hosts call; at most 32"`
-	Sites       []identity.Site `json:"sites"`
-	Hosts       int             `json:"hosts"`
-	Query       string          `json:"query,omitempty" doc:"as the parameter q, it lists the hosts"`
-	First       time.Time       `json:"first"`
-	Last        time.Time       `json:"last"`
-}
-
 // LatestThreat describes a recently found host and its main threat, without the host's address and name.
 type LatestThreat struct {
 	ID        ID            `json:"id"`
@@ -116,8 +103,12 @@ func (svc *Service) Summarize(scope triage.Scope) (HostSummary, error) {
 	if err != nil {
 		return HostSummary{}, err
 	}
+	campaigns, err := svc.ListCampaigns(scope)
+	if err != nil {
+		return HostSummary{}, err
+	}
 	now := time.Now()
-	var out HostSummary
+	out := HostSummary{Campaigns: campaigns[:min(len(campaigns), maxCampaigns)]}
 	err = svc.read(func(ix *index) {
 		var hosts, serious []*host // serious holds the compromised and the highly suspect hosts
 		for _, h := range ix.hosts {
@@ -136,7 +127,6 @@ func (svc *Service) Summarize(scope triage.Scope) (HostSummary, error) {
 		out.Kinds = countKinds(serious)
 		out.Regions = svc.countRegions(scope, sites, hosts, now)
 		out.Units = countUnits(hosts, views, now)
-		out.Campaigns = findCampaigns(serious)
 		out.Days = countDays(serious, now)
 		out.Latest = []LatestThreat{}
 		for _, h := range serious[:min(len(serious), maxLatest)] {
@@ -251,48 +241,6 @@ func countDays(hosts []*host, now time.Time) []int {
 		}
 	}
 	return days
-}
-
-// findCampaigns groups the hosts that are not closed by malware family or, where none is known, by controller.
-func findCampaigns(hosts []*host) []Campaign {
-	campaigns := map[string]*Campaign{}
-	for _, h := range hosts {
-		if h.verdict.state.IsClosed() {
-			continue
-		}
-		var counted []string
-		for _, g := range h.verdict.grounds {
-			controller := g.controller()
-			key := controller
-			if g.Threat.Kind.IsMalware() {
-				key = cmp.Or(g.Threat.Family.EN, controller)
-			}
-			if key == "" {
-				continue
-			}
-			c := cmp.Or(campaigns[key], &Campaign{Threat: g.Threat.Name(), Query: key})
-			campaigns[key] = c
-			if !slices.Contains(counted, key) {
-				counted = append(counted, key)
-				c.Hosts++
-				c.Sites = appendNew(c.Sites, h.site)
-			}
-			if len(c.Controllers) < correlate.NamesMax {
-				c.Controllers = appendNew(c.Controllers, controller)
-			}
-			c.First = timeutil.Earlier(c.First, g.First)
-			c.Last = timeutil.Later(c.Last, g.Last)
-		}
-	}
-	list := []Campaign{}
-	for _, key := range slices.Sorted(maps.Keys(campaigns)) {
-		if c := campaigns[key]; len(c.Sites) > 1 {
-			slices.Sort(c.Sites)
-			list = append(list, *c)
-		}
-	}
-	slices.SortStableFunc(list, func(a, b Campaign) int { return cmp.Or(len(b.Sites)-len(a.Sites), b.Hosts-a.Hosts) })
-	return list[:min(len(list), maxCampaigns)]
 }
 
 // controller returns the public address that attacks or controls the host in this finding, or "".

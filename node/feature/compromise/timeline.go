@@ -57,7 +57,7 @@ type StoryStep struct {
 	VictimCount int         `json:"victim_count"`
 	Accounts    []string    `json:"accounts,omitempty"`
 	Relay       string      `json:"relay,omitempty" doc:"the proxy or load balancer that it went through"`
-	Sources     []string    `json:"sources" doc:"traffic, log, windows_log, intel, honeypot, firewall, ips, waf, antivirus or platform"`
+	Sources     []string    `json:"sources" doc:"traffic, log, windows_log, intel, lead, check, honeypot, platform or a kind of device"`
 	Devices     []string    `json:"devices,omitempty" doc:"the security devices that reported it"`
 	Groups      []triage.ID `json:"groups" doc:"at most 50 of its alert groups, the most telling first"`
 }
@@ -68,6 +68,8 @@ type StoryParty struct {
 	Address   string        `json:"address,omitempty"`
 	Name      string        `json:"name,omitempty"`
 	Site      identity.Site `json:"site,omitempty" doc:"set for a site's own host"`
+	OtherSite bool          `json:"other_site,omitempty" doc:"its site is not the one that raised the alerts"`
+	SiteName  string        `json:"site_name,omitempty" doc:"of that other site, if it is known"`
 	Self      bool          `json:"self,omitempty" doc:"the story is about it"`
 	Host      ID            `json:"host,omitempty" doc:"set if it has a verdict"`
 	Certainty Certainty     `json:"certainty,omitempty" enum:"compromised,highly_suspect,suspect"`
@@ -182,10 +184,11 @@ func (svc *Service) sightingOf(g storyGroup) sighting {
 	g.source = cmp.Or(g.source, sourceOf(g.Group))
 	attacker, attackerIsOwn := svc.attackerOf(g.Group)
 	victim, victimIsOwn := svc.victimOf(g.Group)
+	targetSite, targetName := findAttackTarget(g.Group)
 	return sighting{
 		storyGroup: g,
 		attacker:   identityOf(attacker, attackerIsOwn, g.attackerIsSelf, g.Attacker),
-		victim:     identityOf(victim, victimIsOwn, g.victimIsSelf, g.Victim),
+		victim:     identityOf(victim, victimIsOwn, g.victimIsSelf, targetSite.String()+cmp.Or(g.Victim, targetName)),
 	}
 }
 
@@ -340,6 +343,7 @@ func (svc *Service) attackerParty(s *sighting) StoryParty {
 	if p, ok := svc.attackerOf(s.Group); ok {
 		svc.setOwnHost(&out, s.Origin, p)
 	}
+	svc.setOtherSite(&out, svc.findAttackerSite(s.Group))
 	return out
 }
 
@@ -348,6 +352,9 @@ func (svc *Service) victimParty(s *sighting) StoryParty {
 	if p, ok := svc.victimOf(s.Group); ok {
 		svc.setOwnHost(&out, s.Origin, p)
 	}
+	site, name := findAttackTarget(s.Group)
+	out.Name = cmp.Or(name, out.Name)
+	svc.setOtherSite(&out, site)
 	return out
 }
 

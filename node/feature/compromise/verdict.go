@@ -115,7 +115,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 			case g.Strength == evidence.None && !g.fromCompromised: // no sign of compromise, so ignore it
 			case isFalse:
 				dismissed = append(dismissed, g)
-			case !g.Last.After(d.cleanedUpTo):
+			case !g.Last.After(d.cleanedUpTo), (g.isLead() || g.Source == sourceCheck) && !g.lastHappened().After(d.cleanedUpTo):
 				cleaned = append(cleaned, g)
 			default:
 				current = append(current, g)
@@ -166,6 +166,13 @@ func (ix *index) weigh(e *entry, f *finding, isConfirmed bool) (g ground, isFals
 	return g, g.retracted || hasFalseGroups || slices.Contains(ix.decisionsOn(e.id).falseFindings, f.Key)
 }
 
+func (g ground) isLead() bool { return g.Source == sourceLead }
+
+// restsOnChecks reports whether all grounds come from checked files, which do not show the present.
+func (v *verdict) restsOnChecks() bool {
+	return !slices.ContainsFunc(v.grounds, func(g ground) bool { return g.Source != sourceCheck })
+}
+
 func isConclusive(g ground) bool { return g.Strength == evidence.Conclusive }
 
 // certaintyOf derives the certainty from the grounds. Evidence that is not conclusive weighs more if it spans several
@@ -184,13 +191,20 @@ func certaintyOf(grounds []ground, confirmed bool) Certainty {
 
 func countStagesAndSources(grounds []ground) (stageCount, sourceCount int) {
 	var stages, sources []string
+	hasIndicator := slices.ContainsFunc(grounds, func(g ground) bool { return g.Source == sourceIntel })
 	for i, g := range grounds {
 		// A detection may have a finding in several records of a host.
 		if slices.ContainsFunc(grounds[:i], func(other ground) bool { return other.Key == g.Key }) {
 			continue
 		}
+		// Once a shared fact is issued as an indicator, the lead and the indicator's alert rest on the same event.
+		if hasIndicator && g.isLead() && !g.AsAttacker {
+			continue
+		}
 		stages = appendNew(stages, string(g.Stage))
-		sources = appendNew(sources, g.Source)
+		if g.Source != sourceCheck { // a check may have read the same logs as the site
+			sources = appendNew(sources, g.Source)
+		}
 	}
 	return len(stages), len(sources)
 }

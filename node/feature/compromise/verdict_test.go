@@ -318,6 +318,15 @@ func TestParentListsEachHostOnceAndFindsCampaigns(t *testing.T) {
 		if len(summary.Regions) != 2 || len(summary.Campaigns) != 1 || summary.Campaigns[0].Hosts != 2 {
 			t.Errorf("the summary is %+v, want two regions and one campaign of two hosts", summary)
 		}
+		members := must(parent.List(t.Context(), HostFilter{Text: summary.Campaigns[0].Query}, nil)).Hosts
+		if len(members) != 2 {
+			t.Errorf("the campaign's query lists %d hosts, want 2", len(members))
+		}
+		for _, h := range members {
+			if got, want := must(parent.FindCampaign(h.ID)).ID, summary.Campaigns[0].ID; got != want {
+				t.Errorf("FindCampaign(%s) = %s, want %s", h.ID, got, want)
+			}
+		}
 		if own := must(parent.List(t.Context(), HostFilter{SiteOnly: true}, nil)); own.Total != 0 || own.Below != 2 {
 			t.Errorf("the parent has %d hosts of its own and %d below, want 0 and 2", own.Total, own.Below)
 		}

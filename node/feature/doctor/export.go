@@ -14,6 +14,7 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/spreadsheet"
@@ -196,8 +197,11 @@ func Verify(file string) (Signature, error) {
 	if err != nil {
 		return Signature{}, fmt.Errorf("the signer's certificates: %w", err)
 	}
-	if peer.Role != identity.RoleSite ||
-		peer.Key.Verify(signatureLabel, s.signedBytes(file[:signatureStart]), s.Signature) != nil {
+	err = new(crosscheck.Verifier).Verify(peer, signatureLabel, s.signedBytes(file[:signatureStart]), s.Signature)
+	if errors.Is(err, crosscheck.ErrDisagreement) {
+		return Signature{}, err
+	}
+	if peer.Role != identity.RoleSite || err != nil {
 		return Signature{}, fmt.Errorf("the file is not what %s has signed", peer.Site)
 	}
 	return Signature{peer.Site, signedAt, root.Fingerprint()}, nil

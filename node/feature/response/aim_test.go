@@ -1,6 +1,7 @@
 package response
 
 import (
+	"net/netip"
 	"testing"
 
 	"fengsui/analyze/alert"
@@ -22,6 +23,7 @@ func TestRulesGoByRoles(t *testing.T) {
 		Stage:    correlate.Access,
 		Roles:    roles,
 	}
+	lead := &triage.Group{GroupKey: triage.GroupKey{Detector: alert.Lead, Source: attacker, Target: server}, Roles: roles}
 	for _, c := range []struct {
 		do, whom string
 		g        *triage.Group
@@ -36,9 +38,23 @@ func TestRulesGoByRoles(t *testing.T) {
 		{plan.Isolate, plan.Attacker, lookup, server},
 		{plan.Block, plan.Attacker, mail, ""},
 		{plan.Isolate, plan.Target, mail, ""},
+		{plan.Block, plan.Attacker, lead, ""},
+		{plan.Isolate, plan.Target, lead, ""},
 	} {
 		if got := addressForGroup(plan.Act{Do: c.do, Whom: c.whom}, c.g); got != c.want {
 			t.Errorf("%s the %s of %+v: %q, want %q", c.do, c.whom, c.g.GroupKey, got, c.want)
+		}
+	}
+}
+
+func TestChecksAndLeadsIsolateNoHost(t *testing.T) {
+	f := &planFollower{Service: &Service{}}
+	f.cfg.Inside = netip.Addr.IsPrivate
+	rule := plan.Act{Do: plan.Isolate, Whom: plan.Target, Alert: &plan.AlertSelector{Level: int(alert.Low)}}
+	for detector, want := range map[string]bool{alert.Sigma: true, alert.Lead: false, "check": false} {
+		g := &triage.Group{GroupKey: triage.GroupKey{Detector: detector}, Roles: triage.Roles{Host: "10.0.0.5"}}
+		if _, got := f.findCause(rule, g); got != want {
+			t.Errorf("an alert of %s triggers the rule: got %t, want %t", detector, got, want)
 		}
 	}
 }

@@ -11,6 +11,8 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/internal/netrange"
+	"fengsui/node/feature/compromise/lead"
+	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
@@ -94,7 +96,10 @@ func (f *planFollower) followAlerts(ctx context.Context) error {
 // findCause returns the cause with which an alert group triggers a rule, and reports whether it does.
 func (f *planFollower) findCause(rule plan.Act, g *triage.Group) (cause, bool) {
 	isClosed := g.State == triage.StateFalsePositive || g.State == triage.StateDone
-	if isClosed || isMatchInMail(g) || !rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) {
+	isPast := g.Rule == hunt.AlertRule // its addresses may belong to other hosts by now
+	// Neither another site's report nor an uploaded file may cut a host off by itself.
+	isSecondHand := g.Detector == alert.Lead || g.Detector == lead.CheckDetector
+	if isClosed || isPast || isSecondHand || isMatchInMail(g) || !rule.Alert.Matches(g.Level, g.Count, g.Detector, g.Rule, g.Category) {
 		return cause{}, false
 	}
 	c := cause{
@@ -124,7 +129,7 @@ func isMatchInMail(g *triage.Group) bool {
 func addressForGroup(rule plan.Act, g *triage.Group) string {
 	attacker, victim := g.Parties()
 	switch {
-	case isMatchInMail(g):
+	case isMatchInMail(g), g.Detector == alert.Lead: // another site's report alone must not cut a host off
 		return ""
 	case rule.Do == plan.Isolate && rule.Whom == plan.Target:
 		return victim

@@ -31,6 +31,7 @@ func ForIndicator(kind, value string) (Target, error) {
 	}
 	return Target{
 		Searches:   []Search{{Store: "events", Expr: expr}, {Store: "logs", Expr: expr}},
+		findHost:   finder.findHost,
 		newMatcher: func(hit func(time.Time)) matcher { return &indicatorMatcher{finder: &finder, hit: hit} },
 	}, nil
 }
@@ -66,6 +67,15 @@ func (f *singleFinder) FindAddr(address netip.Addr) *intel.Indicator {
 	return f.Find(intel.IP, []byte(address.Unmap().String()))
 }
 
+// findHost returns the host that has met the indicator in an event. A connection that came from it has none.
+func (f *singleFinder) findHost(e *event.Event) (netip.Addr, string) {
+	address, name := hunt.FindClient(e)
+	if address.IsValid() && f.FindAddr(address) != nil {
+		return netip.Addr{}, ""
+	}
+	return address, name
+}
+
 type indicatorMatcher struct {
 	finder intel.Finder
 	hit    func(time.Time)
@@ -76,6 +86,7 @@ func (m *indicatorMatcher) check(e *event.Event) (matches bool) {
 	for _, place := range intel.Places() {
 		seeker.At(place, e)
 	}
+	seeker.SeekListedDigests(e)
 	if matches {
 		m.hit(e.When())
 	}

@@ -4,15 +4,18 @@ import (
 	"cmp"
 	"context"
 	"maps"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
+	"fengsui/node/feature/compromise/fact"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/siem/searchrule"
 	"fengsui/node/storage/eventstore/logsql"
@@ -27,6 +30,7 @@ const (
 	maxCandidates = 20_000
 	maxSearches   = 32
 	maxSamples    = 10
+	maxSiteHosts  = 100
 	pageRows      = 1000
 	queryTimeout  = 15 * time.Second
 	runTimeout    = 45 * time.Second // no further query is begun after it
@@ -61,6 +65,8 @@ type Target struct {
 	fields   []string // the stored fields that its rules test
 	// newMatcher returns a matcher for the events of one node. It calls hit with the time of each finding.
 	newMatcher func(hit func(at time.Time)) matcher
+	// findHost, if set, returns the address and the name of the host that a matching event concerns.
+	findHost func(*event.Event) (netip.Addr, string)
 }
 
 // matcher checks events in the order of their times.
@@ -113,6 +119,8 @@ type RetroHunt struct {
 	Searches []Search    `json:"searches" doc:"they find every event that may match"`
 	Deferred []string    `json:"deferred,omitempty" doc:"the ids of the deferred queries that wait for missing sites"`
 
+	Hosts []fact.HostMatch `json:"hosts,omitempty" doc:"that have met an indicator; up to 100 of each site, the earliest first"`
+
 	Warnings []api.QueryWarning `json:"warnings,omitempty" doc:"about fields of the rule that no event in the period has"`
 }
 
@@ -127,12 +135,35 @@ type candidate struct {
 type siteRun struct {
 	SiteHits
 	counts []uint64 // the number of candidates, by search
+	hosts  []fact.HostMatch
 }
 
 // recordAnswer keeps the first reason for which the site's answers are incomplete.
 func (s *siteRun) recordAnswer(answer api.SiteAnswer) {
 	if s.Status == statusAnswered {
 		s.Status, s.Reason = answer.Status, answer.Reason
+	}
+}
+
+// addHost must be called in the order of time.
+func (s *siteRun) addHost(address netip.Addr, name string, at time.Time) {
+	host := fact.HostMatch{Site: identity.Site(s.Site), Name: name, First: at, Last: at}
+	if address.IsValid() {
+		host.Address = address.String()
+	}
+	i := slices.IndexFunc(s.hosts, func(known fact.HostMatch) bool {
+		if known.Name != "" && name != "" {
+			return known.Name == name
+		}
+		return known.Address != "" && known.Address == host.Address
+	})
+	switch {
+	case i >= 0:
+		s.hosts[i].Address = cmp.Or(s.hosts[i].Address, host.Address)
+		s.hosts[i].Name = cmp.Or(s.hosts[i].Name, name)
+		s.hosts[i].Last = at
+	case (address.IsValid() || name != "") && len(s.hosts) < maxSiteHosts:
+		s.hosts = append(s.hosts, host)
 	}
 }
 
@@ -176,6 +207,7 @@ func Run(ctx context.Context, querier Querier, target Target, within HuntRange) 
 		r.result.Hits += site.Hits
 		r.result.Complete = r.result.Complete && site.IsComplete()
 		r.result.Sites = append(r.result.Sites, site.SiteHits)
+		r.result.Hosts = append(r.result.Hosts, site.hosts...)
 	}
 	days := max(1, until.Sub(since).Hours()/24)
 	r.result.Noisy = float64(r.result.Hits) > noisyHitsPerDay*days
@@ -349,6 +381,10 @@ func (r *run) checkSite(site *siteRun, candidates []candidate) {
 		}
 		if site.Hits > hitsBefore {
 			r.samples = append(r.samples, c)
+			if r.target.findHost != nil {
+				address, name := r.target.findHost(&e)
+				site.addHost(address, name, c.at)
+			}
 		}
 	}
 	for _, m := range matchers {

@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 	"fengsui/node/api"
+	"fengsui/node/feature/compromise/fact"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/storage/eventstore/logsql"
 )
@@ -207,5 +208,23 @@ func TestBadInputIsRefused(t *testing.T) {
 		if api.CodeOf(err) != api.CodeBadRequest {
 			t.Errorf("since %v: %v", since, err)
 		}
+	}
+}
+
+func TestIndicatorNamesItsHosts(t *testing.T) {
+	t.Parallel()
+	tree := newTree()
+	tree.pageRows = pageRows
+	tree.add("440106", noon, "source.ip", "10.1.0.7", "destination.ip", "198.51.100.8")
+	tree.add("440106", noon.Add(time.Minute), "source.ip", "10.1.0.7", "destination.ip", "198.51.100.8")
+	tree.add("440111", noon, "source.ip", "198.51.100.8", "destination.ip", "10.2.0.80")
+	target, err := ForIndicator("", "198.51.100.8")
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := Run(t.Context(), tree, target, HuntRange{Until: noon.Add(time.Hour)})
+	want := []fact.HostMatch{{Site: "440106", Address: "10.1.0.7", First: noon, Last: noon.Add(time.Minute)}}
+	if err != nil || !slices.Equal(result.Hosts, want) {
+		t.Errorf("got %v, %v, want %v", result.Hosts, err, want)
 	}
 }

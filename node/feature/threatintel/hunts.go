@@ -11,6 +11,7 @@ import (
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/storage/lwwstore"
 	"fengsui/node/storage/victorialogs"
@@ -19,7 +20,6 @@ import (
 const (
 	minFullScanInterval = time.Hour        // a full scan reads all stored events
 	recheckDelay        = 15 * time.Second // catches events that were still on their way into the store
-	maxAlertsPerHunt    = 100
 )
 
 // huntProgress records how far a node's hunts have come. A hunt is a search of stored events for newly added claims. A
@@ -112,7 +112,7 @@ func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgr
 }
 
 // hunt searches stored events for the targets, and records a sighting (a summary of the occurrences) for each value
-// that it finds. It raises an alert for each value that the site saw before the value was known as an indicator.
+// that it finds. It raises an alert for each host that met a value before the value was known as an indicator.
 func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) error {
 	entries := map[string]*Entry{}
 	found := map[string]Sighting{}
@@ -142,7 +142,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		}); err != nil {
 		return fmt.Errorf("look for indicators in stored events: %w", err)
 	}
-	raised := 0
+	var newHits, knownHits []*pastHit
 	for _, e := range slices.SortedFunc(maps.Values(entries), func(a, b *Entry) int {
 		return b.Confidence - a.Confidence
 	}) {
@@ -152,26 +152,42 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 		earlier := svc.sightings.bySite(e.Key, onlyThisSite)
 		// The result is new unless this site had already recorded a sighting about as early.
 		isNew := len(earlier) == 0 || earlier[0].First.Sub(sighting.First) > time.Minute
+		hit := &pastHit{entry: e, sighting: sighting, isNew: isNew}
 		// If the sighting is not new and the value already has live hits, the stored events were counted on arrival.
 		// Recording them would count them twice.
-		if isNew || earlier[0].Hits == 0 {
-			svc.sightings.record(e, sighting)
+		if !isNew && earlier[0].Hits > 0 {
+			delete(found, e.Key)
+			hit.live = earlier[0]
+			hit.matchedSince = timeutil.Later(v.findFirstAdded(e), earlier[0].First)
 		}
 		// Only an Active entry raises an alert. The other entries in force have too low a confidence, so their matches
 		// are only counted.
-		if isNew && e.State == claim.Active && raised < maxAlertsPerHunt {
-			a := e.annotateAlert(e.indicator().Alert(time.Now(), ""))
-			a.Metadata["title_zh"] = []string{"回查发现：" + a.Metadata["title_zh"][0]}
-			a.Rule = "intel-retro-hunt"
-			a.Msg = "Met before it was known: " + a.Msg
-			a.Metadata["first_seen"] = []string{sighting.First.Format(time.RFC3339)}
-			a.Metadata["stored_events"] = []string{fmt.Sprint(sighting.Stored)}
-			svc.cfg.Raise(a)
-			raised++
+		if e.State == claim.Active && !hit.wasMatchedLive(sighting) {
+			if isNew {
+				newHits = append(newHits, hit)
+			} else { // another node, or the repeated search, may find further hosts
+				knownHits = append(knownHits, hit)
+			}
 		}
+	}
+	if err := svc.reportHits(ctx, v, slices.Concat(newHits, knownHits), targets.knownAt); err != nil {
+		return fmt.Errorf("look for indicators in stored events: %w", err)
+	}
+	// The sightings come last, so that they are still new if the hunt fails and is repeated.
+	for key, sighting := range found {
+		svc.sightings.record(entries[key], sighting)
 	}
 	svc.sightings.flush()
 	return nil
+}
+
+// findFirstAdded returns when the first source named an entry's value.
+func (v *view) findFirstAdded(e *Entry) (first time.Time) {
+	c := claim.FromKey(e.Key)
+	for _, location := range v.placesOf(&c) {
+		first = timeutil.Earlier(first, v.sources[location.Source].addedAt(location))
+	}
+	return first
 }
 
 // huntedSites lists the sites at which a node has searched its stored events for the value of c. It considers only the

@@ -77,6 +77,7 @@ type Service struct {
 	parts           partStore
 	sightings       *sightings
 	hunts           *lwwstore.Collection[huntProgress]
+	huntReceipts    *lwwstore.Collection[bool]
 	blockListCache  blockCache
 	issuedListCache issuedListCache // the indicator lists that were issued as policies
 	seed            maphash.Seed    // for the hash tables that index the claims
@@ -85,9 +86,12 @@ type Service struct {
 	// census holds the counts of entries, such as how many are in force.
 	census    atomic.Pointer[Census]
 	overLimit atomic.Uint64 // updates and sources that exceeded the memory limit
-	loadMu    sync.Mutex    // held while the next view is built
-	writeMu   sync.Mutex    // one import at a time: each may take a gigabyte
-	pullMu    sync.Mutex    // one feed download at a time, also to save memory; locked before writeMu
+	// These count the results of hunts that raised no alert because of a limit.
+	unreportedIndicators, unreportedHosts atomic.Uint64
+
+	loadMu  sync.Mutex // held while the next view is built
+	writeMu sync.Mutex // one import at a time: each may take a gigabyte
+	pullMu  sync.Mutex // one feed download at a time, also to save memory; locked before writeMu
 }
 
 // Open loads and activates the intelligence that this node already has, so that it applies from the first packet.
@@ -98,6 +102,8 @@ func Open(cfg Config) (svc *Service, err error) {
 		cfg: cfg, seed: maphash.MakeSeed(), parts: partStore{cfg.Dir, cfg.Docs.Sealer},
 		sources:       docstore.Open[*sourceDoc](cfg.Docs, "sources of intelligence", sourcesMax),
 		manualEntries: docstore.Open[*manualEntry](cfg.Docs, "indicators entered by hand", maxManualEntries),
+		huntReceipts: lwwstore.NewCollection[bool](cfg.Observations,
+			lwwstore.Options{Name: "intel-hunt-receipts", MaxKeysPerOrigin: maxHuntReceipts, TTL: huntReceiptTTL}),
 		hunts: lwwstore.NewCollection[huntProgress](cfg.Observations, lwwstore.Options{
 			Name:             "intel-hunts",
 			ReplicateUp:      true,

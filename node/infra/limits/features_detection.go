@@ -230,8 +230,29 @@ func checkProgramLimits() Feature {
 		Description: Text{"a text log, counted from its end", "每个文本日志，从末尾算起"},
 		Value:       512 << 20, Bytes: true, Source: "node/feature/compromise/collect.maxTextLogBytes",
 	}, {
+		Description: Text{"files followed from an autostart entry of Windows", "每个 Windows 自启动项追踪的文件"},
+		Value:       100, Source: "node/feature/compromise/collect/winautostart.maxFilesPerEntry",
+	}, {
+		Description: Text{"a registry hive's transaction log", "注册表文件的每个事务日志"},
+		Value:       64 << 20, Bytes: true, Source: "node/feature/compromise/collect/winregistry.maxLogBytes",
+	}, {
 		Description: Text{"items of a kind", "每类采集项"},
 		Value:       3000, Source: "node/feature/compromise/collect.maxItemsPerKind",
+	}, {
+		Description: Text{"a shell history, counted from its end", "每份命令历史，从末尾算起"},
+		Value:       4 << 20, Bytes: true, Source: "node/feature/compromise/collect/shellhistory.MaxBytes",
+	}, {
+		Description: Text{"entries of a folder", "每个文件夹的条目"},
+		Value:       300_000, Source: "node/feature/compromise/collect/rootfs.maxFolderEntries",
+	}, {
+		Description: Text{"files of an archived machine", "主机副本压缩包中的文件"},
+		Value:       600_000, Source: "node/feature/compromise/collect/rootfs.maxIndexedFiles",
+	}, {
+		Description: Text{"archived machines, unpacked", "主机副本压缩包解压后的总量"},
+		Value:       6 << 30, Bytes: true, Source: "node/feature/compromise/filecheck.maxUnpackedCopyBytes",
+	}, {
+		Description: Text{"further logs of a copy, found by their names", "每份副本中按名称找到的其他日志"},
+		Value:       2000, Source: "node/feature/compromise/filecheck.maxFurtherLogs",
 	}, {
 		Description: Text{"items in all", "采集项总数"},
 		Value:       20_000, Source: "node/feature/compromise/evidencefile.MaxItems",
@@ -242,8 +263,29 @@ func checkProgramLimits() Feature {
 		Description: Text{"scripts", "脚本"},
 		Value:       200_000, Source: "node/feature/compromise/collect.maxScripts",
 	}, {
+		Description: Text{"folders of websites", "网站的文件夹"},
+		Value:       500_000, Source: "node/feature/compromise/collect.maxSiteFolders",
+	}, {
+		Description: Text{"files of web servers' settings", "Web 服务器的配置文件"},
+		Value:       20_000, Source: "node/feature/compromise/collect/websites.maxSettingsFiles",
+	}, {
+		Description: Text{"folders searched for web servers", "查找 Web 服务器时搜索的文件夹"},
+		Value:       50_000, Source: "node/feature/compromise/collect/websites.maxSearchedFolders",
+	}, {
+		Description: Text{"containers", "容器"},
+		Value:       2000, Source: "node/feature/compromise/collect/containers.maxContainers",
+	}, {
 		Description: Text{"a script, counted from its beginning", "每个脚本，从开头算起"},
 		Value:       8 << 20, Bytes: true, Source: "node/feature/compromise/collect.maxSmallFileBytes",
+	}, {
+		Description: Text{"a program that starts by itself, counted from its beginning", "每个自启动程序，从开头算起"},
+		Value:       16 << 20, Bytes: true, Source: "node/feature/compromise/collect.maxAnalyzedFileBytes",
+	}, {
+		Description: Text{"scripts and links on the way to such a program, on Linux", "Linux 自启动项途经的脚本和链接"},
+		Value:       16, Source: "node/feature/compromise/collect.maxChainFiles",
+	}, {
+		Description: Text{"files that are compared with their packages, in all", "与软件包比对的文件总量"},
+		Value:       8 << 30, Bytes: true, Source: "node/feature/compromise/collect.maxVerifiedBytes",
 	}, {
 		Description: Text{"indicators, from the smallest sources first", "情报，较小的情报源优先"},
 		Value:       200_000, Source: "node/feature/compromise/filecheck.MaxIndicators",

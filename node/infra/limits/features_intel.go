@@ -85,8 +85,11 @@ func threatIntelLimits() Feature {
 		Default:     Text{"2,000", "2,000"},
 		WhenReached: Text{"More are sought at most hourly.", "更多时改为全量扫描，最多每小时一次。"},
 	}, {
-		Description: Text{"alerts from one retrospective search", "一次回查产生的告警"},
-		Value:       100, Source: "node/feature/threatintel.maxAlertsPerHunt",
+		Description: Text{"indicators that one retrospective search reports", "一次回查报告的威胁指标"},
+		Value:       2000, Source: "node/feature/threatintel.maxIndicatorsPerHunt",
+	}, {
+		Description: Text{"hosts that it reports for each of them", "其中每个指标报告的主机"},
+		Value:       500, Source: "node/feature/threatintel.maxAlertedHosts",
 	}, {
 		Description: Text{"recent tickets about new intelligence that wait to be sent", "近期因新情报起草而尚未发出的工单"},
 		Value:       50, Source: "node/feature/threatintel.maxUnsentTickets",

@@ -275,6 +275,20 @@ func replicated() []Limit {
 		Value: 4096, Source: "node/siem/relays.maxRelays",
 		Description: Text{"declared relays", "已登记的中转设备"}, WhenReached: refusesNew,
 	}, {
+		Value: 256, Source: "node/siem/relays.maxScanners",
+		Description: Text{"scanners that a site declares for all its sites", "一个站点登记的全网扫描器"}, WhenReached: refusesNew,
+	}, {
+		Value: 1024, Source: "node/site/siteranges.maxRanges",
+		Description: Text{"address ranges of one county", "一个县区的地址范围"},
+		WhenReached: Text{
+			"Further ones name nobody, as do more private addresses than a /11 has, or more public ones than a /14.",
+			"其余不用于判断归属；私有地址超过一个 /11、公网地址超过一个 /14 的部分也是如此。",
+		},
+	}, {
+		Value: 2000, Source: "node/feature/compromise/lead.maxFactLeadsPerSource",
+		Description: Text{"leads that one county's facts cause in 30 days", "一个县区的入侵痕迹在 30 天内引出的线索"},
+		WhenReached: Text{"Further ones are refused and counted. Its reports of attacks have 500.", "拒绝新增并计数。它报告的攻击另有 500 条。"},
+	}, {
 		Value: 50_000, Source: "node/feature/datasec.assetsMax", Metric: observationsMetric,
 		Description: Text{"data assets", "数据资产"}, WhenReached: refusesNew,
 	}, {

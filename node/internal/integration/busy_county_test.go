@@ -160,7 +160,7 @@ func measureMemory() (bytes int64) {
 	return bytes
 }
 
-// BenchmarkBusyCounty drafts a month of 145,002 attackers on a node that is limited to 1 GB. Run it with make bench-county-report.
+// BenchmarkBusyCounty drafts a month of 145,002 attackers on a node that is limited to 1 GB. Run it with make bench NAME=county-report.
 func BenchmarkBusyCounty(b *testing.B) {
 	const maxBytes = 1_000_000_000
 	peakBytes := watchPeakMemory(b)

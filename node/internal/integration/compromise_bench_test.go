@@ -189,7 +189,7 @@ func TestEveryInfestedHostIsListed(t *testing.T) {
 }
 
 // BenchmarkCompromisedHosts asks a real node with 100 000 hosts and a million alerts for the list and for hosts' pages,
-// logged in and over TLS. Run it with make bench-compromised.
+// logged in and over TLS. Run it with make bench NAME=compromised.
 func BenchmarkCompromisedHosts(b *testing.B) {
 	const hosts = 100_000
 	began := time.Now()

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/builtin/catalog"
 	"fengsui/node/api"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/report/reportmod"
@@ -25,6 +26,8 @@ var (
 // internalWords are the names of engines and stores, and the traces of a template that was not filled in.
 var internalWords = []string{"行为场景", "流量特征", "日志规则", "账本", "{", "}", "%!", "<nil>"}
 
+const allHostsQuery = "limit=1000&state=open&state=contained&state=cleaned&state=false"
+
 // listAllowedWords returns the Latin words that a Chinese document may have: the usual abbreviations, the names of
 // products and malware, and the names that the site's own machines have.
 func listAllowedWords(s *busySite) map[string]bool {
@@ -33,8 +36,7 @@ func listAllowedWords(s *busySite) map[string]bool {
 	for _, d := range catalog.Detections() {
 		texts = append(texts, d.Title.ZH)
 	}
-	const query = "limit=1000&state=open&state=contained&state=cleaned&state=false"
-	for _, h := range getAnswer[compromise.HostList](s.county, "/compromised/hosts", query).Hosts {
+	for _, h := range getAnswer[compromise.HostList](s.county, "/compromised/hosts", allHostsQuery).Hosts {
 		texts = append(texts, h.Name, h.HostName)
 	}
 	allowed := map[string]bool{}
@@ -46,6 +48,20 @@ func listAllowedWords(s *busySite) map[string]bool {
 		delete(allowed, word)
 	}
 	return allowed
+}
+
+func listAllFacts(s *busySite) (facts []fact.Fact) {
+	for _, h := range getAnswer[compromise.HostList](s.county, "/compromised/hosts", allHostsQuery).Hosts {
+		facts = append(facts, s.county.readStory(h.ID).Facts...)
+	}
+	return facts
+}
+
+// isQuotedFact reports whether a word is part of a fact whose label the text has. Documents shorten long values.
+func isQuotedFact(word, text string, facts []fact.Fact) bool {
+	return slices.ContainsFunc(facts, func(f fact.Fact) bool {
+		return strings.Contains(text, f.Label().ZH+" ") && strings.Contains(f.Value+" "+f.Detail, word)
+	})
 }
 
 // draftEveryDocument returns the routes of every kind of report, and of every form of the site's cases.
@@ -81,7 +97,9 @@ func TestChineseDocumentsHaveNoEnglishOrInternalWords(t *testing.T) {
 	t.Parallel()
 	forEachBusySite(t, func(t *testing.T, s *busySite) {
 		allowed := listAllowedWords(s)
-		for _, route := range draftEveryDocument(t, s) {
+		routes := draftEveryDocument(t, s)
+		facts := listAllFacts(s)
+		for _, route := range routes {
 			texts, tables := printDocument(t, s.county, route)
 			for _, table := range tables {
 				texts = append(texts, slices.Concat(table...)...)
@@ -91,7 +109,7 @@ func TestChineseDocumentsHaveNoEnglishOrInternalWords(t *testing.T) {
 			}
 			for _, text := range texts {
 				found := slices.DeleteFunc(latinWord.FindAllString(identifiers.ReplaceAllString(text, ""), -1),
-					func(word string) bool { return allowed[word] })
+					func(word string) bool { return allowed[word] || isQuotedFact(word, text, facts) })
 				for _, word := range internalWords {
 					if strings.Contains(text, word) {
 						found = append(found, word)

@@ -117,9 +117,18 @@ func (c *comparison) compareHosts() {
 		expect(c, ".kinds[].hosts", kind.Kind, kind.Hosts, want)
 	}
 	for _, campaign := range summary.Campaigns {
-		query := "certainty=compromised&certainty=highly_suspect&q=" + url.QueryEscape(campaign.Query)
-		listed := getAnswer[compromise.HostList](c.n, "/compromised/hosts", query).Hosts
-		expect(c, ".campaigns[].hosts", campaign.Query, campaign.Hosts, len(listed))
+		query := "state=open&state=contained&state=cleaned&q=" + url.QueryEscape(campaign.Query)
+		members := getAnswer[compromise.HostList](c.n, "/compromised/hosts", query).Hosts
+		for _, m := range getAnswer[compromise.CampaignDetails](c.n, "/compromised/campaigns/"+string(campaign.ID), "").Members {
+			if m.ID == "" {
+				members = append(members, compromise.Host{Site: m.Site})
+			}
+		}
+		expect(c, ".campaigns[].hosts", campaign.Query, campaign.Hosts, len(members))
+		for _, step := range campaign.Spread {
+			want := countIf(members, func(h compromise.Host) bool { return h.Site == step.Site })
+			expect(c, ".campaigns[].spread[].hosts", step.Site, step.Hosts, want)
+		}
 	}
 	today := sure(stats.ParsePeriod("day", asked)).From
 	for i, got := range summary.Days {
@@ -160,6 +169,7 @@ func (c *comparison) compareAttackers() {
 	page := ask[compromise.AttackerList](c, "/compromised/attackers", "limit=5")
 	expect(c, ".total", "all", page.Total, len(all))
 	expect(c, ".blocked", "all", page.Blocked, countIf(all, func(a compromise.Attacker) bool { return a.Blocked }))
+	expect(c, ".across_sites", "all", page.AcrossSites, countIf(all, func(a compromise.Attacker) bool { return len(a.Sites) > 1 }))
 	for origin, got := range page.Origins {
 		want := countIf(all, func(a compromise.Attacker) bool { return a.Origin == origin })
 		expect(c, ".origins{}", origin, got, want)
@@ -182,10 +192,22 @@ func sumHits(groups []triage.Group) (hits uint64) {
 
 func isOpenGroup(g triage.Group) bool { return g.State == triage.StateOpen }
 
+// mergeExploitSteps keeps only the most severe group of each exploit.
+func mergeExploitSteps(groups []triage.Group) []triage.Group {
+	bySeverity := slices.SortedFunc(slices.Values(groups), func(a, b triage.Group) int { return a.Level - b.Level })
+	seen := map[[5]string]int{}
+	return keepIf(bySeverity, func(g triage.Group) bool {
+		key := [5]string{g.Origin.String(), g.Last.In(stats.Beijing()).Format(time.DateOnly), g.Attacker, g.Victim, g.CVEs}
+		seen[key]++
+		return seen[key] == 1 || slices.Contains(key[:], "")
+	})
+}
+
 func (c *comparison) compareGroups() {
 	groups := c.lists.groups
 	page := ask[triage.Listing](c, "/triage/groups", "limit=1")
 	expect(c, ".total", "all", page.Total, len(groups))
+	expect(c, ".further_steps", "all", page.FurtherSteps, len(groups)-len(mergeExploitSteps(groups)))
 	for facet, values := range page.Facets {
 		for _, v := range values {
 			query := facet + "=" + url.QueryEscape(v.Value)
@@ -223,10 +245,10 @@ func (c *comparison) compareGroups() {
 	expect(c, ".rest", "all", systems.Rest, rest)
 
 	waiting := ask[triage.Waiting](c, "/triage/waiting", "")
-	expect(c, ".count", "all", waiting.Count, len(listGroups(c.n, "state=open&level=1&level=2")))
+	expect(c, ".count", "all", waiting.Count, len(mergeExploitSteps(listGroups(c.n, "state=open&level=1&level=2"))))
 	for _, w := range waiting.Sites {
-		query := fmt.Sprintf("state=open&site=%s&level=%d", w.Site, w.Level)
-		expect(c, ".sites[].count", query, w.Count, len(listGroups(c.n, query)))
+		open := mergeExploitSteps(listGroups(c.n, fmt.Sprintf("state=open&site=%s", w.Site)))
+		expect(c, ".sites[].count", w, w.Count, countIf(open, func(g triage.Group) bool { return g.Level == w.Level }))
 	}
 
 	incidents := ask[cases.Listing](c, "/cases", "kind=incident&state=open")

@@ -58,6 +58,7 @@ func (l lists) countMeasures() map[string]int {
 		stats.Alerts:          len(l.alerts),
 		stats.High:            countIf(l.alerts, func(a api.Alert) bool { return a.Level <= 2 }),
 		stats.Groups:          len(l.groups),
+		stats.FurtherSteps:    len(l.groups) - len(mergeExploitSteps(l.groups)),
 		stats.CriticalGroups:  countIf(l.groups, func(g triage.Group) bool { return g.Level == 1 }),
 		stats.HighGroups:      countIf(l.groups, func(g triage.Group) bool { return g.Level == 2 }),
 		stats.Unassigned:      countIf(l.groups, isOpenGroup),
@@ -164,6 +165,7 @@ func (r *weeklyReport) compareRows() {
 	for _, unit := range summary.Risk.Units {
 		r.compareRiskRow(".figures.risk.units[]", unit, r.byName[cmp.Or(unit.Name, otherUnits)], "")
 	}
+	r.named["归并后告警组"] = int64(len(mergeExploitSteps(r.week.groups)))
 	r.named["待修复漏洞"] = int64(len(r.week.vulnerabilities))
 	r.named["高危以上漏洞"] = int64(r.week.countVulnerabilities(1) + r.week.countVulnerabilities(2))
 	r.named["态势得分"] = int64(*summary.Risk.Total.Score)
@@ -187,6 +189,7 @@ func (r *weeklyReport) compareHostsOfWeek() {
 	compare("已清除主机", "cleaned", got.Cleaned, compromise.Compromised, compromise.Cleaned)
 	compare("高可疑主机", "highly_suspect", got.HighlySuspect, compromise.HighlySuspect, allStates...)
 	compare("待核实主机", "unverified", got.Unverified, compromise.HighlySuspect, compromise.Open)
+	r.named["跨站点入侵"] = int64(len(got.Campaigns))
 }
 
 func (r *weeklyReport) compareCharts() {

@@ -77,6 +77,8 @@ var numbersWithoutList = map[string]string{
 	"/risk/posture .trend[].":                "only the numbers of earlier days are kept, and not their lists",
 	"/risk/posture .yesterday.":              "only the numbers of earlier days are kept, and not their lists",
 
+	"/reports/{id} .figures.compromised_hosts.campaigns[].": isRow,
+
 	"/reports/{id} .version":                     isNoCount,
 	"/reports/{id} .sections[].version":          isNoCount,
 	"/reports/{id} .period.":                     "it names the period",

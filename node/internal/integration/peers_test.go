@@ -19,7 +19,7 @@ import (
 	"fengsui/node/storage/schema"
 )
 
-// TestHeat is Fengsui's part in `make bench-peers`: whole nodes as they are shipped, without event stores. Without a
+// TestHeat is Fengsui's part in `make bench NAME=peers`: whole nodes as they are shipped, without event stores. Without a
 // heat it runs a very short one.
 func TestHeat(t *testing.T) {
 	t.Parallel()

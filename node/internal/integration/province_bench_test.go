@@ -225,7 +225,7 @@ func (p *agedProvince) backUpAndRestore() {
 	p.w.until("all hosts and incidents at the restored node", func() error { return p.checkCounts("440000", hosts, incidents) })
 }
 
-// BenchmarkAgedProvince measures a province that holds half a year of 122 counties. Run it with make bench-province.
+// BenchmarkAgedProvince measures a province that holds half a year of 122 counties. Run it with make bench NAME=province.
 func BenchmarkAgedProvince(b *testing.B) {
 	w := newWorld(b)
 	if *provinceDir != "" {

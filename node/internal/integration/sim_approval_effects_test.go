@@ -45,7 +45,7 @@ var operationsWithoutApproval = strings.Fields(strings.Join([]string{
 	platform-upload platform-upload-records`,
 	// It adds or repairs, and takes nothing away.
 	`add-input add-source announce-host-update backup find-peers import-weaknesses invite-hosts pull-intel-source
-	repair-policies resend-files resume-lane send-bundle start-replay start-storage-check upload-capture`,
+	hunt-notice repair-policies resend-files resume-lane send-bundle start-replay start-storage-check upload-capture`,
 	// It stops a change, and leaves everything in force.
 	`cancel-replay cancel-upgrade halt-host-update pause-policy reject-site uninvite-hosts withdraw-host-update`,
 	// It controls an active scan, which one person must be able to stop.
@@ -59,7 +59,7 @@ var operationsWithoutApproval = strings.Fields(strings.Join([]string{
 	`act-on-report add-case-file add-register-record announce-maintenance attach-check begin-report
 	cancel-maintenance change-indicator claim-machine correct-data delete-check detach-check edit-case-form
 	enter-case-event finish-duty-note forget-machine forget-search import-assets import-units keep-check load-map
-	open-case record-indicators remove-asset remove-dashboard remove-host remove-map remove-report-schedule
+	open-campaign-incident open-case record-indicators remove-asset remove-dashboard remove-host remove-map remove-report-schedule
 	remove-risk remove-separation remove-unit save-asset save-dashboard save-risk save-search save-separation
 	save-unit set-probe-areas set-report-schedule skip-setup-step ticket-weaknesses undo-import-assets
 	undo-import-units withdraw-data-correction write-duty-note write-report`,

@@ -90,6 +90,7 @@ func TestKeptCheckAndScheduleSurviveARestore(t *testing.T) {
 			t.Errorf("attaching to an unknown host: got %s, want an error", got)
 		}
 		county.wantOutput("compromised keep", log+" --host 10.1.0.1 --incident "+number, "Attached to: 10.1.0.1, "+number)
+		s.expect["440106"] = append([]uint32{0}, s.expect["440106"]...) // the alert of the check has no signature
 		county.backupAndRestore()
 		operator = county.operatorDesk()
 		county.wantOutput("report schedule", "", "on day 2 at 08:00")

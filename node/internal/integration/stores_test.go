@@ -11,6 +11,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/intel/claim"
 	"fengsui/capture/logs/push"
 	"fengsui/node/api"
@@ -149,12 +150,14 @@ func TestEveryClassOfDataIsCountedByStoreAndNodeAndFound(t *testing.T) {
 		vulnmgmt.Filter{Text: "CVE-2021-44228", Limit: 10})); l.Total != 1 {
 		t.Errorf("the vulnerability: %+v", l)
 	}
-	threat := sure(triagemod.AlertGroups.Call(ctx, n1.Client, triage.Query{Filter: triage.Filter{Limit: 1}})).Groups[0]
+	// The newest alert of all may be one that the node raised by itself, such as a lead. Those have no packets.
+	fromPackets := triage.Filter{Detectors: []string{alert.Signature}, Limit: 1}
+	threat := sure(triagemod.AlertGroups.Call(ctx, n1.Client, triage.Query{Filter: fromPackets})).Groups[0]
 	found := sure(n1.Query(ctx, api.QueryRequest{Expr: "rule.id:=" + threat.Rule, Deadline: 20 * time.Second})).Rows
 	if len(found) == 0 {
 		t.Fatalf("no alert of rule %s", threat.Rule)
 	}
-	w.until("the packets of the threat", func() error {
+	w.until(fmt.Sprintf("the packets of %+v", found[0]), func() error {
 		x, err := triagemod.FetchEvidence.Call(ctx, n1.Client, triagemod.EvidenceInput{
 			ID:   found[0].ID,
 			Body: triagemod.EvidenceRequest{Why: "a test"},

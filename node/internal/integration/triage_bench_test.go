@@ -22,7 +22,7 @@ import (
 
 // BenchmarkAlertList asks a real node that holds 100 000 alert groups for the console's first page in each order and
 // grouping, logged in and over TLS. The groups are of 20 000 rules, some 70 000 attackers and 4 000 victims. cpu-ms is
-// that of node and client together. Run it with make bench-alerts.
+// that of node and client together. Run it with make bench NAME=alerts.
 func BenchmarkAlertList(b *testing.B) {
 	const groups = 100_000
 	w := newWorld(b)

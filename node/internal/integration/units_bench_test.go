@@ -21,7 +21,7 @@ var otherUnitsAlerts = flag.Int("other-alerts", 150_000, "alerts of other units 
 
 // BenchmarkUnitAlerts asks a real node for the page of a unit with 500 assets, logged in and over TLS. Each asset has
 // one alert, and all the alerts of 60 other units are newer. first-ms is the unit's first call after these were
-// committed, and complete-ms the time from then until a page is not marked as partial. Run it with make bench-units.
+// committed, and complete-ms the time from then until a page is not marked as partial. Run it with make bench NAME=units.
 func BenchmarkUnitAlerts(b *testing.B) {
 	const assets, otherUnits = 500, 60
 	w := newWorld(b)

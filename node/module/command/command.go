@@ -114,3 +114,12 @@ func WithOrder(order int, commands ...Command) []Command {
 	}
 	return commands
 }
+
+// JoinSites returns the codes of sites on one line.
+func JoinSites[Site ~string](sites []Site) string {
+	codes := make([]string, len(sites))
+	for i, site := range sites {
+		codes[i] = string(site)
+	}
+	return OneLine(strings.Join(codes, ", "))
+}

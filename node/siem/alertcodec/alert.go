@@ -76,7 +76,10 @@ func ToWire(a *alert.Alert, origin identity.Site, node string, detected time.Tim
 	}
 	// Each metadata value becomes a label. Labels that identify the parties go into the parties' part. The two parts
 	// together hold at most wire.AlertLabelsMax labels, and any further ones are dropped.
-	for _, key := range slices.SortedFunc(maps.Keys(a.Metadata), compareLabelKeys) {
+	keys := slices.AppendSeq(make([]string, 0, len(a.Metadata)), maps.Keys(a.Metadata))
+	slices.SortFunc(keys, compareLabelKeys)
+	detection.Metadata = slices.Grow(detection.Metadata, len(keys))
+	for _, key := range keys {
 		part := detection
 		if slices.Contains(partyLabels, key) {
 			part = parties

@@ -48,6 +48,9 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 	k.Relays.Label(labelled.Metadata, a, roles.Attacker, roles.Victim, k.isInside)
 	first := cmp.Or(roles.Victim, alert.SideDestination)
 	for _, side := range [...]alert.Side{first, first.Other()} {
+		if isAtOtherSite(a, side) {
+			continue
+		}
 		address := a.End(side).Addr().Unmap()
 		found, zoneName := k.lookup(address)
 		if found.Name == "" && found.Unit == "" && zoneName == "" {

@@ -53,8 +53,15 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 		return nil
 	}
 	m := make(map[string][]string, len(list))
-	for _, l := range list {
-		m[l.Key] = append(m[l.Key], l.Value)
+	// Most keys have one value, and those share one allocation.
+	values := make([]string, len(list))
+	for i, l := range list {
+		if earlier := m[l.Key]; earlier != nil {
+			m[l.Key] = append(earlier, l.Value)
+			continue
+		}
+		values[i] = l.Value
+		m[l.Key] = values[i : i+1 : i+1]
 	}
 	return m
 }

@@ -79,7 +79,7 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 	}
 	for _, side := range [...]alert.Side{alert.SideSource, alert.SideDestination} {
 		// End returns the address and port of a side.
-		if end := a.End(side); end.IsValid() && k.isInside(end.Addr().Unmap()) {
+		if end := a.End(side); end.IsValid() && k.isInside(end.Addr().Unmap()) && !isAtOtherSite(a, side) {
 			put(labelInside, side.String())
 		}
 	}
@@ -88,6 +88,11 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 	}
 	attacker, _ := k.lookup(a.End(r.Attacker).Addr().Unmap())
 	put(labelAttackerAsset, attacker.Name)
+}
+
+// isAtOtherSite reports whether an end is a host of another site, which may use the same private addresses as this one.
+func isAtOtherSite(a *alert.Alert, side alert.Side) bool {
+	return a.Detector == alert.Lead && side == alert.SideDestination
 }
 
 // isInside reports whether an address belongs to the site: it is in the site's home network or in one of its zones, or

@@ -55,6 +55,12 @@ func badRequestf(format string, args ...any) error {
 	return api.Problemf(api.CodeBadRequest, "", format, args...)
 }
 
+// CheckDuration returns an error if no order can last that long.
+func CheckDuration(duration time.Duration) error {
+	_, err := computeEnd(duration)
+	return err
+}
+
 func computeEnd(duration time.Duration) (time.Time, error) {
 	if duration < time.Second || duration > maxOrderDays*24*time.Hour {
 		return time.Time{}, api.Problemf(api.CodeBadRequest, "to block for good, issue a block list",

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"fengsui/capture/event"
+	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
@@ -167,16 +169,13 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if err != nil || len(chain) == 0 {
 		return fmt.Errorf("read the node's certificate: %w", err)
 	}
-	journalFindings, err := wal.Verify(ctx, filepath.Join(dir, format.EventsDir), func(text, signature []byte) error {
-		return chain[0].PublicKey().Verify(wal.ManifestLabel, text, signature)
-	})
+	verifyJournal := newManifestVerifier(e, chain[0].PublicKey(), wal.ManifestLabel)
+	journalFindings, err := wal.Verify(ctx, filepath.Join(dir, format.EventsDir), verifyJournal)
 	if err != nil {
 		return err
 	}
 	progress.Show("%d events of the journal are verified; verifying the store …", journalFindings.Events)
-	verify := func(text, signature []byte) error {
-		return chain[0].PublicKey().Verify(maintenance.Label, text, signature)
-	}
+	verify := newManifestVerifier(e, chain[0].PublicKey(), maintenance.Label)
 	storeFindings, storeLines, err := verifyStore(ctx, e, filepath.Join(dir, format.StoreDir), verify, *repair)
 	if err != nil {
 		return err
@@ -202,10 +201,11 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 	if *f.JSON {
 		err = command.PrintJSON(e.Stdout, struct {
 			wal.Findings
-			Store     map[string]maintenance.Findings `json:"store"`
-			Missing   map[string][]counts.Gap         `json:"missing,omitempty"`
-			Unchecked []string                        `json:"unchecked,omitempty"`
-		}{journalFindings, storeFindings, missing, external.unchecked})
+			Store       map[string]maintenance.Findings `json:"store"`
+			Missing     map[string][]counts.Gap         `json:"missing,omitempty"`
+			Unchecked   []string                        `json:"unchecked,omitempty"`
+			CheckedWith string                          `json:"checked_with"`
+		}{journalFindings, storeFindings, missing, external.unchecked, crosscheck.Libraries})
 	} else {
 		// Like storeLines, lines alternates between a label and its text.
 		lines := []any{
@@ -222,6 +222,7 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 			lines = append(lines, "changed", e.Message(c))
 		}
 		err = command.PrintPairs(e.Stdout, append(lines, storeLines...)...)
+		e.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	}
 	problems := len(journalFindings.Damaged) + len(journalFindings.Changed) + len(missing) + len(external.unchecked)
 	for _, s := range storeFindings {
@@ -234,6 +235,18 @@ func runStoreVerify(ctx context.Context, e command.Env, args []string) error {
 		return command.Exit(command.ExitFailed)
 	}
 	return err
+}
+
+// newManifestVerifier returns a check of signatures with both implementations. It prints a disagreement, because the
+// findings list every rejected manifest as changed.
+func newManifestVerifier(e command.Env, key *gmcrypto.PublicKey, label gmcrypto.Label) func(text, signature []byte) error {
+	return func(text, signature []byte) error {
+		err := crosscheck.Verify(key, label, text, signature)
+		if errors.Is(err, crosscheck.ErrDisagreement) {
+			e.Notef("%v\n", err)
+		}
+		return err
+	}
 }
 
 // EngineSubcommand, as the first argument, makes this program run as an engine: a child process of the node that stores

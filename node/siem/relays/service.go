@@ -1,12 +1,15 @@
 // Package relays stores the relays that a site's staff have declared, and keeps each node's table of them up to date. A
 // relay is a machine that acts on behalf of others, such as a proxy or a NAT gateway. The package also collects the
 // nodes' suggestions of undeclared relays. Package analyze/relay applies the table to traffic.
+//
+// A scanner can also be declared for a whole subtree, which silences its work for all rules: see [Scanners].
 package relays
 
 import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -46,6 +49,7 @@ type Relay struct {
 type List struct {
 	Declared  []Relay            `json:"declared"`
 	Suggested []relay.Suggestion `json:"suggested"`
+	Scanners  []Scanner          `json:"scanners" doc:"declared for a whole subtree, by this site or one above"`
 }
 
 // Config configures a Service.
@@ -55,6 +59,7 @@ type Config struct {
 	Observations *lwwstore.Store // a replicated last-write-wins store, which holds the suggestions
 	Table        *relay.Table    // the table that the node's detection uses
 	Suggester    *relay.Suggester
+	Scanners     *Scanners
 	Jobs         *background.Runner
 }
 
@@ -63,6 +68,7 @@ type Service struct {
 	cfg         Config
 	relays      *docstore.Collection[*Relay]
 	suggestions *lwwstore.Collection[relay.Suggestion]
+	silenced    *relay.Table // the scanners of all sites
 
 	loadMu sync.Mutex // keeps an older set of declarations from replacing a newer one
 }
@@ -72,13 +78,14 @@ func New(cfg Config) *Service {
 	return &Service{
 		cfg:         cfg,
 		relays:      docstore.Open[*Relay](cfg.Docs, "relays", maxRelays),
+		silenced:    relay.NewTable(),
 		suggestions: openSuggestions(cfg.Observations),
 	}
 }
 
 // Run reloads the table whenever a declaration changes on any node, and periodically shares this node's suggestions
-// with the other nodes, until ctx ends.
-func (s *Service) Run(ctx context.Context) error {
+// with the other nodes, until ctx ends. The other jobs run alongside.
+func (s *Service) Run(ctx context.Context, others ...background.Job) error {
 	var lastShared time.Time
 	share := func(context.Context) error {
 		now := time.Now()
@@ -88,11 +95,25 @@ func (s *Service) Run(ctx context.Context) error {
 		lastShared = now
 		return nil
 	}
-	s.cfg.Jobs.Run(ctx,
+	confirm := func(context.Context) error {
+		inForce, err := s.cfg.Scanners.ListInForce()
+		if err != nil {
+			return err
+		}
+		return s.cfg.Scanners.confirm(inForce)
+	}
+	scanners := &s.cfg.Scanners.cfg
+	jobs := append(slices.Clone(others),
+		background.Job{
+			Name:  "confirm scanners",
+			Watch: []background.Watch{scanners.Log.Watch, scanners.Tree.Changed},
+			Pause: time.Second,
+			Pass:  background.Every(shareInterval, confirm),
+		},
 		background.Job{
 			Name:      "load relays",
 			EveryNode: true,
-			Watch:     []background.Watch{s.relays.Watch},
+			Watch:     []background.Watch{s.relays.Watch, scanners.Log.Watch, scanners.Tree.Changed},
 			Pass:      func(context.Context) (time.Duration, error) { return 0, s.Load() },
 		},
 		background.Job{
@@ -102,6 +123,7 @@ func (s *Service) Run(ctx context.Context) error {
 			Pass:      background.Every(shareInterval, share),
 		},
 	)
+	s.cfg.Jobs.Run(ctx, jobs...)
 	return nil
 }
 
@@ -113,7 +135,17 @@ func (s *Service) Load() error {
 	if err != nil {
 		return err
 	}
-	kinds := make(map[netip.Prefix]relay.Kind, len(stored))
+	scanners, err := s.cfg.Scanners.ListInForce()
+	if err != nil {
+		return err
+	}
+	silenced := map[netip.Prefix]relay.Kind{}
+	for i := range scanners {
+		for _, network := range scanners[i].network.Prefixes() {
+			silenced[network] = relay.Scanner
+		}
+	}
+	kinds := maps.Clone(silenced)
 	for _, r := range stored {
 		network, err := uservalue.ParsePrefix(r.Address)
 		if err != nil {
@@ -122,6 +154,7 @@ func (s *Service) Load() error {
 		kinds[network] = r.Kind
 	}
 	s.cfg.Table.Replace(kinds)
+	s.silenced.Replace(silenced)
 	return nil
 }
 
@@ -192,6 +225,10 @@ func (s *Service) List() (List, error) {
 		list.Declared = append(list.Declared, *r)
 	}
 	slices.SortFunc(list.Declared, func(a, b Relay) int { return compareAddresses(a.Address, b.Address) })
+	list.Scanners, err = s.cfg.Scanners.List()
+	if err != nil {
+		return List{}, err
+	}
 	list.Suggested, err = s.listSuggestions()
 	return list, err
 }

@@ -19,7 +19,7 @@ import (
 
 const testSite = "440106"
 
-func newService(docs *docstore.Store, observations *lwwstore.Store) *Service {
+func newService(t *testing.T, docs *docstore.Store, observations *lwwstore.Store) *Service {
 	table := relay.NewTable()
 	return New(Config{
 		Site:         testSite,
@@ -27,6 +27,7 @@ func newService(docs *docstore.Store, observations *lwwstore.Store) *Service {
 		Observations: observations,
 		Table:        table,
 		Suggester:    relay.NewSuggester(table, netip.Addr.IsPrivate),
+		Scanners:     newScanners(testSite, openLog(t), observations),
 		Jobs:         &background.Runner{},
 	})
 }
@@ -34,8 +35,8 @@ func newService(docs *docstore.Store, observations *lwwstore.Store) *Service {
 func TestDeclarationReachesOtherNode(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		docs := docstoretest.New(t)
-		first := newService(docs, lwwstoretest.New(t, testSite))
-		second := newService(docs, lwwstoretest.New(t, testSite))
+		first := newService(t, docs, lwwstoretest.New(t, testSite))
+		second := newService(t, docs, lwwstoretest.New(t, testSite))
 		ctx, cancel := context.WithCancel(t.Context())
 		done := make(chan error)
 		go func() { done <- second.Run(ctx) }()
@@ -57,7 +58,7 @@ func TestDeclarationReachesOtherNode(t *testing.T) {
 }
 
 func TestBadDeclarationsAreRefused(t *testing.T) {
-	svc := newService(docstoretest.New(t), lwwstoretest.New(t, testSite))
+	svc := newService(t, docstoretest.New(t), lwwstoretest.New(t, testSite))
 	for _, d := range []Declaration{
 		{Address: "proxy.example", Kind: relay.Proxy},
 		{Address: "0.0.0.0/0", Kind: relay.CDN},
@@ -72,7 +73,7 @@ func TestBadDeclarationsAreRefused(t *testing.T) {
 }
 
 func TestSuggestionIsStoredUntilDeclared(t *testing.T) {
-	svc := newService(docstoretest.New(t), lwwstoretest.New(t, testSite))
+	svc := newService(t, docstoretest.New(t), lwwstoretest.New(t, testSite))
 	e := &event.Event{}
 	e.Reset(event.KindHTTP, time.Now())
 	e.Addr(event.SourceIP, netip.MustParseAddr("10.0.9.1"))
@@ -98,7 +99,7 @@ func TestSuggestionIsStoredUntilDeclared(t *testing.T) {
 }
 
 func TestARangeIsDeclaredExactly(t *testing.T) {
-	svc := newService(docstoretest.New(t), lwwstoretest.New(t, testSite))
+	svc := newService(t, docstoretest.New(t), lwwstoretest.New(t, testSite))
 	if _, err := svc.Set(t.Context(), Declaration{Address: "１０.0.0.1～6", Kind: relay.Proxy}); err != nil {
 		t.Fatal(err)
 	}

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"fengsui/analyze/document/uservalue"
 	"fengsui/internal/netrange"
 )
 
@@ -12,6 +13,11 @@ import (
 type ProtectedRange struct {
 	First, Last netip.Addr
 	What        string // a noun phrase, such as "the gateway 10.0.0.1"
+}
+
+// ListPrefixes returns the networks that make up the range.
+func (r ProtectedRange) ListPrefixes() []netip.Prefix {
+	return uservalue.NewRange(r.First, r.Last).Prefixes()
 }
 
 // ProtectedSet holds sorted ranges that do not overlap.

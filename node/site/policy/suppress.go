@@ -148,6 +148,8 @@ func (s Suppression) key() (k suppressionKey, conditions exception.Conditions, e
 // document is a text with one Suppression per line.
 type Suppressions struct {
 	Site string
+	// IsScannerAlert recognises the alerts that are dropped whatever their rule. It may be nil, and is set before the first alert.
+	IsScannerAlert func(*alert.Alert) bool
 
 	inForce    atomic.Pointer[suppressionTable]
 	overrides  atomic.Pointer[override.AlertChanges]

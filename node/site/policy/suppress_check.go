@@ -8,6 +8,9 @@ import (
 // Allows reports whether [Suppressions.Gate] would pass the alert on. Unlike Gate, it counts nothing, so it suits
 // alerts that are only a test.
 func (su *Suppressions) Allows(a *alert.Alert) bool {
+	if su.IsScannerAlert != nil && su.IsScannerAlert(a) {
+		return false
+	}
 	return !su.areCausesSuppressed(a) && !su.isSuppressed(a) && su.overrides.Load().Apply(a)
 }
 

@@ -80,7 +80,7 @@ func (p *province) measure(name string, f func()) (time.Duration, usage) {
 
 func TestBenchChildren(t *testing.T) {
 	if os.Getenv("CHILDREN") == "" {
-		t.Skip("a benchmark: make bench-children")
+		t.Skip("a benchmark: make bench NAME=children")
 	}
 	sizes := must(sizesOf(os.Getenv("CHILDREN")))(t)
 	p, r := newProvince(t), &results{cells: map[string][]string{}}

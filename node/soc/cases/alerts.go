@@ -5,10 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net/netip"
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/plan"
@@ -46,6 +49,12 @@ func (e *Engine) hopsOfGroups(
 			if err != nil {
 				return nil, "", err
 			}
+			// Traces are long, so only one hop of each host stores them.
+			hop.Traces, err = e.readTraces(hop)
+			if err != nil {
+				return nil, "", err
+			}
+			hop.TracesAt = time.Now()
 		}
 		hop.WayIn = fmt.Sprintf("%.*s", maxWayInLength, e.Mask(waysIn[host]))
 		hops = append(hops, hop)
@@ -53,6 +62,32 @@ func (e *Engine) hopsOfGroups(
 	}
 	slices.SortStableFunc(hops, func(a, b Hop) int { return a.At.Compare(b.At) })
 	return hops, firstSite, nil
+}
+
+// readTraces returns the present traces on a hop's own host, as a case stores them.
+func (e *Engine) readTraces(hop Hop) (string, error) {
+	if hop.Evidence.FindTraces == nil {
+		return "", nil
+	}
+	traces, err := hop.Evidence.FindTraces()
+	return fmt.Sprintf("%.*s", maxTracesLength, e.Mask(traces)), err
+}
+
+// identifyHost returns a key for the hop's own host. Several sites may use one private address.
+func (h Hop) identifyHost() string {
+	sitePrefix := h.Group[:strings.IndexByte(h.Group, '-')+1]
+	return sitePrefix + h.OwnAddress
+}
+
+// findLatestTraces returns, for each host, the hop whose traces were read last.
+func findLatestTraces(hops []Hop) map[string]Hop {
+	latest := map[string]Hop{}
+	for _, hop := range hops {
+		if host := hop.identifyHost(); !hop.TracesAt.Before(latest[host].TracesAt) {
+			latest[host] = hop
+		}
+	}
+	return latest
 }
 
 // affectedAddress returns the site's own address in an attack. If the alerts do not identify it, it is the target,
@@ -94,7 +129,7 @@ func (ch *change) addHops(hops []Hop) {
 const maxGroupAge = 24 * time.Hour
 
 // followAlerts records continuing attacks on the timelines of this site's open incidents. It adds an event each time
-// the alert count of a step has doubled, or the verdict on its host has changed.
+// the alert count of a step has doubled, or the verdict on its host or its traces have changed.
 func (e *Engine) followAlerts(ctx context.Context) error {
 	var numbers []string
 	err := e.withFreshIndex(ctx, func(i *index) {
@@ -113,12 +148,18 @@ func (e *Engine) followAlerts(ctx context.Context) error {
 			return loadErr
 		}
 		ch := &change{caseState: c}
-		for _, known := range c.attackPath() {
+		path := c.attackPath()
+		latestTraces := findLatestTraces(path)
+		for _, known := range path {
 			if known.Group == "" || time.Since(known.At) > maxGroupAge {
 				continue
 			}
 			latest, _, alertsErr := e.Alerts(ctx, known.Group)
 			hasChanged := latest.Count >= 2*max(1, known.Count) || latest.HostCompromised != known.HostCompromised
+			if latestTraces[known.identifyHost()].Group == known.Group {
+				traces, tracesErr := e.readTraces(latest)
+				hasChanged = hasChanged || tracesErr == nil && traces != "" && traces != known.Traces
+			}
 			if alertsErr != nil || !hasChanged {
 				continue
 			}
@@ -228,8 +269,10 @@ const (
 	maxHostsInAccount     = 10
 	maxActivitiesOfHost   = 3
 	maxAttackersInAccount = 3
-	maxWayInLength        = 120
-	maxQuotedLength       = 80 // characters of an alert's title, or of a step that a person has entered
+	maxWayInLength        = 240
+	maxTracesLength       = 1300
+	maxAccountLength      = fieldMax - 100 // leaves space for the number of further hosts
+	maxQuotedLength       = 80             // characters of an alert's title, or of a step that a person has entered
 )
 
 const accountTimeLayout = "1 月 2 日 15:04"
@@ -253,13 +296,20 @@ func (c *caseState) narrate() string {
 		hopsByHost[host] = append(hopsByHost[host], hop)
 	}
 	var text strings.Builder
-	for _, host := range hosts[:min(len(hosts), maxHostsInAccount)] {
-		text.WriteString(c.narrateHost(assets, host, hopsByHost[host]))
+	manualSteps := c.listSteps(assets, entered)
+	more := len(hosts)
+	for i, host := range hosts[:min(len(hosts), maxHostsInAccount)] {
+		account := c.narrateHost(assets, host, hopsByHost[host]) + narrateTraces(hopsByHost[host])
+		if i > 0 && utf8.RuneCountInString(text.String()+account+manualSteps) > maxAccountLength {
+			break
+		}
+		text.WriteString(account)
+		more--
 	}
-	if more := len(hosts) - maxHostsInAccount; more > 0 {
+	if more > 0 {
 		fmt.Fprintf(&text, "另有 %d 台主机也出现了相关告警。", more)
 	}
-	text.WriteString(c.listSteps(assets, entered))
+	text.WriteString(manualSteps)
 	return fmt.Sprintf("%.*s", fieldMax, text.String())
 }
 
@@ -279,7 +329,7 @@ func (c *caseState) narrateHost(assets []AffectedAsset, host int, hops []Hop) st
 	}
 	text += "。"
 	wayIn := ""
-	for _, hop := range hops {
+	for _, hop := range slices.SortedStableFunc(slices.Values(hops), func(a, b Hop) int { return a.TracesAt.Compare(b.TracesAt) }) {
 		wayIn = cmp.Or(hop.WayIn, wayIn)
 	}
 	if wayIn != "" {
@@ -304,6 +354,22 @@ func (c *caseState) narrateHost(assets []AffectedAsset, host int, hops []Hop) st
 		return text + fmt.Sprintf("依据是告警“%.*s”。", maxQuotedLength, gravest.Description)
 	}
 	return text + fmt.Sprintf("依据是“%.*s”等 %d 组告警。", maxQuotedLength, gravest.Description, len(hops))
+}
+
+// narrateTraces returns one sentence for each host of the hops that has traces.
+func narrateTraces(hops []Hop) string {
+	var text strings.Builder
+	latest := findLatestTraces(hops)
+	for _, hop := range hops {
+		if hop.Traces == "" || latest[hop.identifyHost()].Group != hop.Group {
+			continue
+		}
+		if len(latest) > 1 && hop.OwnAddress != "" {
+			text.WriteString(hop.OwnAddress + " 的")
+		}
+		text.WriteString("入侵痕迹：" + hop.Traces + "。")
+	}
+	return text.String()
 }
 
 const suspected = "疑似"
@@ -395,6 +461,7 @@ func (c *caseState) listSteps(assets []AffectedAsset, hops []Hop) string {
 	if more := len(hops) - maxListedInField; more > 0 {
 		fmt.Fprintf(&text, "其余 %d 项从略。", more)
 	}
+	text.WriteString(narrateTraces(hops))
 	return fmt.Sprintf("%.*s", fieldMax, text.String())
 }
 
@@ -404,4 +471,105 @@ func labelHost(assets []AffectedAsset, address string) string {
 		return assets[i].Label().ZH
 	}
 	return address
+}
+
+// Host is one of a site's machines, by its address, its name or both.
+type Host struct{ Address, Name string }
+
+// Label returns the host's name and address for people.
+func (h Host) Label() Word {
+	if h.Name == "" || h.Name == h.Address || isSameName(h.Name, h.Address) {
+		return Word{h.Address, h.Address}
+	}
+	return Word{h.Name + "（" + h.Address + "）", h.Name + " (" + h.Address + ")"}
+}
+
+// WithHosts returns the hop with its ends named as the given hosts are, so that a machine is one host however its
+// alerts name it. An end whose Host is zero stays as it is.
+func (h Hop) WithHosts(attacker, victim Host) Hop {
+	// A log that tells no roles is about the host that wrote it, which may be the source of a connection.
+	if h.OwnAddress == "" && victim.Address != "" && victim.Address == h.Source {
+		h.OwnAddress = h.Source
+		attacker = victim
+	}
+	isAboutSource := h.OwnAddress != "" && h.OwnAddress == h.Source && h.Source != h.Target
+	if attacker != (Host{}) {
+		h.Source, h.SourceAsset = attacker.splitLabel()
+		if isAboutSource {
+			h.OwnAddress = h.Source
+		}
+	}
+	if victim != (Host{}) && !isAboutSource {
+		target, name := victim.splitLabel()
+		h.Target = target
+		h.Asset = cmp.Or(h.Asset, name)
+		h.OwnAddress = target
+	}
+	return h
+}
+
+// splitLabel returns the text by which hops refer to the host, and its name if that is another text.
+func (h Host) splitLabel() (reference, name string) {
+	if h.Address == "" {
+		return h.Name, ""
+	}
+	return h.Address, h.Name
+}
+
+// HopEvidence is what the alerts of a hop show, and what has been ordered against them. It is not stored.
+type HopEvidence struct {
+	Threat     evidence.Threat
+	Strength   evidence.Strength // of the evidence that the hop's own host is compromised
+	Stage      correlate.Stage
+	Techniques string // ATT&CK IDs, separated by spaces
+	Blocked    string // the address whose block is ordered
+	Isolated   bool   // the isolation of the victim is ordered
+	// Measure returns facts for grading that a monitor has measured, such as the length of an outage. It may be nil.
+	Measure func() map[string]string
+
+	Internal bool // both ends belong to the site
+	// FindWayIn returns how the intruder came into the hop's own host, in Chinese, or "". It may be nil.
+	FindWayIn func(context.Context) (string, error)
+	// FindTraces returns the text for [Hop.Traces]. It may be nil.
+	FindTraces func() (string, error)
+}
+
+// HostVerdict is the verdict of the list of hosts on the site's own host in a hop.
+type HostVerdict struct {
+	Compromised, FalsePositive bool
+	FindWayIn                  func(context.Context) (string, error) // as in HopEvidence
+	FindTraces                 func() (string, error)                // likewise
+}
+
+// WithVerdict returns a hop that does not contradict the verdict on its own host.
+func (h Hop) WithVerdict(v HostVerdict) Hop {
+	h.HostCompromised = v.Compromised
+	h.Evidence.FindWayIn = v.FindWayIn
+	h.Evidence.FindTraces = v.FindTraces
+	switch {
+	case v.FalsePositive && h.Evidence.Strength == evidence.Conclusive:
+		h.Evidence.Strength = evidence.Suspicious
+	// The verdict proves an intrusion, but not each particular activity.
+	case v.Compromised && h.Evidence.Strength == evidence.Suspicious && h.Evidence.Threat.Kind == evidence.Intrusion:
+		h.Evidence.Strength = evidence.Conclusive
+	}
+	return h
+}
+
+// hasInsidePeer reports whether the other end of the hop is in the site's network, or has a private address.
+func (h Hop) hasInsidePeer() bool {
+	peer := h.Source
+	if h.OwnAddress == h.Source {
+		peer = h.Target
+	}
+	address, _ := netip.ParseAddr(peer) // a name gives the zero address, which is not private
+	return h.Evidence.Internal || address.IsPrivate()
+}
+
+// prefixVerdict puts the verdict on the hop's host before a predicate that does not imply it.
+func (h Hop) prefixVerdict(predicate Word) Word {
+	if !h.HostCompromised || h.Proves == evidence.Conclusive {
+		return predicate
+	}
+	return Word{"已失陷，" + predicate.ZH, "is compromised, and " + predicate.EN}
 }

@@ -132,3 +132,45 @@ func TestTheFormFollowsALaterVerdict(t *testing.T) {
 		}
 	})
 }
+
+func attackWithTraces(host string, traces *string) Hop {
+	return attackOn(host, "告警", proofOf(evidence.Intrusion, "", evidence.Conclusive)).WithVerdict(HostVerdict{
+		Compromised: true,
+		FindWayIn:   func(context.Context) (string, error) { return "", nil },
+		FindTraces:  func() (string, error) { return *traces, nil },
+	})
+}
+
+func TestTheFormNamesTheCurrentTracesOnce(t *testing.T) {
+	inTree(t, func(t *testing.T, _, home *site) {
+		traces := "文档 补贴通知.docm"
+		hop := attackWithTraces("10.0.0.9", &traces)
+		number := home.incidentOf(home.withAlerts(hop, hop))
+		for _, want := range []string{traces, traces + "；外联地址 203.0.113.51", "文件 upd.exe"} {
+			traces = want
+			if err := home.followAlerts(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			if _, got, _ := strings.Cut(home.readAccount(number), "入侵痕迹："); got != want+"。" {
+				t.Errorf("the form has the traces %q, want %q", got, want)
+			}
+		}
+		if got := len(must(home.load(t.Context(), officer, number)).all(AlertsAdded)); got != 4 {
+			t.Errorf("got %d events, want one for each of two groups and two changes", got)
+		}
+	})
+}
+
+func TestLongTracesLeaveTheAccountInWholeSentences(t *testing.T) {
+	inTree(t, func(t *testing.T, _, home *site) {
+		traces := strings.Repeat("长", 5000)
+		var hops []Hop
+		for i := range 6 {
+			hops = append(hops, attackWithTraces(fmt.Sprint("10.0.1.", i+1), &traces))
+		}
+		const want = "长。另有 4 台主机也出现了相关告警。"
+		if got := home.readAccount(home.incidentOf(home.withAlerts(hops...))); !strings.HasSuffix(got, want) {
+			t.Errorf("the account is %q, want it to end with %q", got, want)
+		}
+	})
+}

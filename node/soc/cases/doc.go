@@ -16,7 +16,8 @@
 //   - event.go, casestate.go: stored events, and which events of other sites are trusted.
 //   - open.go, write.go: writing. entry.go parses an entry; allow.go and role.go authorize it.
 //   - show.go: reading. It uses clock.go, form.go, offer.go, task.go and warning.go.
-//   - proposal.go: what the evidence suggests for a new incident, and for its dialogs and forms.
+//   - proposal.go: what the evidence suggests for a new incident.
+//   - suggestions.go: values for an open incident's dialogs, forms and grading.
 //   - author.go: who may approve a text, and approvals that were given on paper or by telephone.
 //   - index.go, run.go: scheduling. jobs.go computes the jobs that are due.
 //   - warning.go, forward.go: confirmations, and forwarding to units.

@@ -56,6 +56,8 @@ type caseHeader struct {
 	// Register is set if the case stores a list of records that the plan requires. It is the ID of that list.
 	Register string `json:"register,omitempty"`
 	Drill    bool   `json:"drill,omitempty"`
+	// Incident is set on a ticket that goes to a whole site, for an incident of a site above.
+	Incident string `json:"incident,omitempty"`
 }
 
 // eventTexts holds the user input of an event.
@@ -116,6 +118,8 @@ type event struct {
 	ForwardToUnits bool `json:"deliver,omitempty"`
 	// Seal is set on the event that closes the case. It is a digest of the earlier events.
 	Seal *storedSeal `json:"seal,omitempty"`
+	// CampaignHosts are the hosts that an opening event or a note brings into the case.
+	CampaignHosts []CampaignHost `json:"campaign_hosts,omitempty"`
 
 	act   acts.Act     // the act that stores the event, without its body
 	usage storageUsage // the storage charged to Unit, if that is a unit of this site

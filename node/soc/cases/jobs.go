@@ -100,6 +100,9 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 	n := &Notice{Title: title, ToDutyOfficer: len(roles) == 0}
 	for _, role := range roles {
 		switch {
+		// A ticket to a whole site has no unit of the directory.
+		case c.Incident != "" && !c.isOffice(role):
+			n.ToDutyOfficer = true
 		// The role is the ID of one of the case's units.
 		case oneOf(role, c.evalCase.Units...):
 			n.Units = append(n.Units, role)
@@ -114,6 +117,14 @@ func (c *caseState) noticeFor(title Word, roles ...string) *Notice {
 		}
 	}
 	return n
+}
+
+// newTicketNotice returns a notice to a ticket's unit, or to the duty officer if the ticket goes to a whole site.
+func (c *caseState) newTicketNotice(title Word) *Notice {
+	if c.Incident != "" {
+		return &Notice{Title: title, ToDutyOfficer: true}
+	}
+	return &Notice{Title: title, Units: []string{c.Unit.ID}}
 }
 
 // reminderJobs returns the reminders for a deadline. deadline.derived is the deadline as computed from the emergency
@@ -235,7 +246,7 @@ func (c *caseState) newsJobs() (list []job) {
 		// The staff have acted on a ticket that was sent, so its unit is notified.
 		case isOwnTicket && byStaff && oneOf(e.What, noticeSent, retested, extended, Noted) &&
 			c.first(noticeSent) != nil:
-			n = &Notice{Title: c.localize("event", e.What), Units: []string{c.Unit.ID}}
+			n = c.newTicketNotice(c.localize("event", e.What))
 		// A unit or another site has acted on this site's case.
 		case isOwnCase && byOutsider &&
 			oneOf(e.What, opened, retestAsked, Noted, responseStarted, responseEnded, regraded):

@@ -391,3 +391,15 @@ func (e *Engine) ReportingStats(ctx context.Context, who Caller, f Filter) ([]Re
 	})
 	return list, err
 }
+
+// ListCampaignIncidents returns this site's open incidents about intrusions across sites, the oldest first.
+func (e *Engine) ListCampaignIncidents(ctx context.Context) (list []Row, err error) {
+	err = e.Each(ctx, systemCaller, Filter{Kind: KindIncident, State: "open", Scope: e.Log.Site.String() + "!"}, func(r *Row) bool {
+		if len(r.CampaignHosts) > 0 {
+			list = append(list, *r)
+		}
+		return true
+	})
+	slices.Reverse(list)
+	return list, err
+}

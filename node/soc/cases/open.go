@@ -5,6 +5,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -57,7 +58,7 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		if !in.Kind.isBroadcast() {
 			in.Address = cmp.Or(in.Address, first.OwnAddress)
 			in.Severity = cmp.Or(in.Severity, first.Level)
-			in.Site, err = e.handlingSite(cmp.Or(in.Site, site))
+			in.Site, err = e.FindHandlingSite(cmp.Or(in.Site, site))
 			if err != nil {
 				return View{}, err
 			}
@@ -81,6 +82,10 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 		if err != nil {
 			return nil, err
 		}
+		// This follows the claim, which conflicts with any case that another node opens meanwhile.
+		if err := e.checkDuplicate(ctx, header, in.CampaignHosts); err != nil {
+			return nil, err
+		}
 		ch := &change{caseState: e.newCaseState(number, header, edition, nil), extraLogEntries: []acts.Draft{claim}}
 		return ch, ch.addOpeningEvents(who, in, hops)
 	}); err != nil {
@@ -89,9 +94,25 @@ func (e *Engine) Open(ctx context.Context, who Caller, in OpenRequest) (View, er
 	return e.View(ctx, who, number)
 }
 
-// handlingSite returns the site that handles a case about alerts from origin. It is the lowest site that keeps cases
+// checkDuplicate allows an intrusion across sites one open incident here, and one open ticket at each site.
+func (e *Engine) checkDuplicate(ctx context.Context, h *caseHeader, hosts []CampaignHost) error {
+	if len(hosts) == 0 {
+		return nil
+	}
+	isDuplicate := false
+	err := e.Each(ctx, systemCaller, Filter{Kind: h.Kind, State: "open"}, func(r *Row) bool {
+		isDuplicate = r.Site == h.Site && r.Incident == h.Incident && (h.Incident != "" || slices.ContainsFunc(hosts, r.HasCampaignHost))
+		return !isDuplicate
+	})
+	if isDuplicate {
+		return ErrDuplicate
+	}
+	return err
+}
+
+// FindHandlingSite returns the site that handles a case about alerts from origin. It is the lowest site that keeps cases
 // and has origin in its subtree. That is not origin itself if origin is a third-party platform or a site that has left.
-func (e *Engine) handlingSite(origin identity.Site) (identity.Site, error) {
+func (e *Engine) FindHandlingSite(origin identity.Site) (identity.Site, error) {
 	if !e.Lineage.Above(e.Log.Site, origin) {
 		return origin, nil
 	}
@@ -159,6 +180,7 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 		Targets:    in.Targets,
 		Indicators: in.Indicators,
 		Drill:      in.Drill,
+		Incident:   in.Incident,
 	}
 	// If the case is opened for a site below, its default source is "above", which is how that site sees it.
 	if in.Source == "" && h.Site != e.Log.Site {
@@ -174,6 +196,10 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 	units := e.Directory.Units(h.Site)
 	var unitIsListed bool
 	h.Unit, unitIsListed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
+	if h.Incident != "" {
+		h.Unit = e.describeSiteAsUnit(h.Site)
+		unitIsListed = true
+	}
 	// Facts are the answers to what the plan asks about a case. They are normalized together with the incident's class
 	// and a warning's colour. The class is then stored among the facts, and the colour separately.
 	attrs := map[string]string{"class": in.Class, "colour": in.Colour}
@@ -227,6 +253,14 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 		return nil, invalidf("it cannot have happened at %s", in.Occurred.Format(time.RFC3339))
 	}
 	return h, nil
+}
+
+func (e *Engine) describeSiteAsUnit(site identity.Site) Unit {
+	unit := Unit{ID: "site:" + site.String(), Name: site.String()}
+	if e.SiteName != nil {
+		unit.Name = cmp.Or(e.SiteName(site), unit.Name)
+	}
+	return unit
 }
 
 // checkTicketUnit refuses a ticket that has no unit to go to.
@@ -314,19 +348,24 @@ func (ch *change) addOpeningEvents(who Caller, in OpenRequest, hops []Hop) error
 		Who:        who.Person,
 		Unit:       unit,
 		eventTexts: eventTexts{Text: in.Text, Informant: in.Informant},
+
+		CampaignHosts: in.CampaignHosts,
 	})
 	// For a ticket or warning, record that verification was requested, and the analyst's verdict if there is one.
 	ch.addVerdict(who, in)
-	if len(in.Fields) > 0 {
+	if len(in.Fields) > 0 && (in.Incident == "" || len(ch.forms()) > 0) {
 		// The fields belong to the case's first form. Without a form, every field is refused.
 		f := &plan.Form{}
 		if forms := ch.forms(); len(forms) > 0 {
 			f = forms[0]
 		}
-		if err := ch.checkFormFields(f, in.Fields); err != nil {
+		filled := maps.Clone(in.Fields)
+		if in.Incident != "" {
+			maps.DeleteFunc(filled, func(name, _ string) bool { return !slices.Contains(fieldNames(f), name) })
+		}
+		if err := ch.checkFormFields(f, filled); err != nil {
 			return err
 		}
-		filled := maps.Clone(in.Fields)
 		maps.DeleteFunc(filled, func(_, v string) bool { return v == "" })
 		ch.add(ch.editEvent(who, f, Edit{Fields: filled}))
 	}
@@ -366,4 +405,93 @@ func (e *Engine) numberFloor(openedAt time.Time) (int, error) {
 	)
 	newYear := time.Date(at.Year(), 1, 1, 0, 0, 0, 0, at.Location())
 	return floorAtNewYear + int(at.Sub(newYear)/timePerNumber), nil
+}
+
+// unitReport validates an incident that a user of a unit (an organization that the site monitors) reports. An
+// OpenRequest is a request for a new case. unitReport refuses in if it sets a field that only the site's staff may set,
+// and otherwise returns the OpenRequest to use.
+func (e *Engine) unitReport(who Caller, in OpenRequest) (OpenRequest, error) {
+	if in.Kind != KindIncident || len(who.Units) == 0 {
+		return OpenRequest{}, staffOnly()
+	}
+	fields := e.staffOnlyFields(in)
+	if len(fields) > 0 {
+		r := refusal("单位上报事件时不能填写这些字段", "a unit's report cannot set these fields")
+		r.Missing = fields
+		return OpenRequest{}, r
+	}
+	unit := who.Units[0]
+	if in.Unit != "" {
+		named, _ := findUnit(e.Directory.Units(e.Log.Site), in.Unit)
+		if !oneOf(named.ID, who.Units...) {
+			return OpenRequest{}, refusal("只能上报本单位的事件", "a unit reports only its own incidents")
+		}
+		unit = named.ID
+	}
+	address, err := parseOwnAddress(who, in.Address)
+	if err != nil {
+		return OpenRequest{}, err
+	}
+	return OpenRequest{
+		Kind: in.Kind, Title: in.Title, Text: in.Text, Occurred: in.Occurred, Informant: in.Informant,
+		Unit: unit, Address: address, Source: "unit",
+	}, nil
+}
+
+// staffOnlyFields returns the JSON names of the fields that are set although only staff may set them.
+func (e *Engine) staffOnlyFields(in OpenRequest) []string {
+	var names []string
+	for _, field := range []struct {
+		name  string
+		isSet bool
+	}{
+		{"site", in.Site != "" && in.Site != e.Log.Site},
+		{"source", !oneOf(in.Source, "", "unit", "hand")}, // "hand" means entered manually, and is the form's default
+		{"groups", len(in.Groups) > 0},
+		{"class", in.Class != ""},
+		{"facts", len(in.Facts) > 0},
+		{"severity", in.Severity != 0},
+		{"colour", in.Colour != ""},
+		{"targets", len(in.Targets) > 0},
+		{"indicators", in.Indicators != ""},
+		{"mode", in.Mode != ""},
+		{"from", !in.From.IsZero()},
+		{"until", !in.Until.IsZero()},
+		{"tasks", len(in.Tasks) > 0},
+		{"fields", len(in.Fields) > 0},
+		{"drill", in.Drill},
+		{"verified", in.Verified},
+		{"unverified", in.Unverified},
+	} {
+		if field.isSet {
+			names = append(names, field.name)
+		}
+	}
+	return names
+}
+
+// parseOwnAddress returns the canonical form of an IP address that belongs to the caller's unit. An empty text stays
+// empty. Another unit's address and an unknown address get the same error, so that the caller learns nothing about the
+// asset directory.
+func parseOwnAddress(who Caller, text string) (string, error) {
+	text = strings.TrimSpace(text)
+	if text == "" {
+		return "", nil
+	}
+	addr, err := netip.ParseAddr(text)
+	if err != nil || addr.Zone() != "" {
+		return "", invalidf("%.64q is not an IP address", text)
+	}
+	owned := false
+	if who.OwnsAddress != nil {
+		owned, err = who.OwnsAddress(addr)
+		if err != nil {
+			return "", err
+		}
+	}
+	if !owned {
+		return "", refusal("该地址不属于本单位，请留空并写在情况说明中",
+			"the address is not the unit's own: leave it out, and name it in the text")
+	}
+	return addr.Unmap().String(), nil
 }

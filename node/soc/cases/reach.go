@@ -182,7 +182,9 @@ func (c *caseState) previewDelivery() error {
 	if c.Kind != KindTicket || c.messenger == nil || c.localSite != c.Site || c.closingEvent() != nil {
 		return nil
 	}
-	outcome, err := c.messenger.Preview(Notice{Case: Row{Kind: c.Kind, Drill: c.Drill}, Units: []string{c.Unit.ID}})
+	notice := c.newTicketNotice(Word{})
+	notice.Case = Row{Kind: c.Kind, Drill: c.Drill}
+	outcome, err := c.messenger.Preview(*notice)
 	if err != nil {
 		return err
 	}

@@ -537,7 +537,7 @@ func (c *caseState) escalationJobs(r *plan.RecordList, deadlineClock clock) (lis
 				ToDutyOfficer: true,
 				IsDeadline:    true,
 			}
-			if role, ok := c.plan.Role(to); ok {
+			if role, ok := c.plan.FindContactRole(to); ok {
 				n.Roles = []string{role.EN}
 			}
 			list = append(list, job{

@@ -141,3 +141,24 @@ func TestTheDurationOfADefacementProposesALevel(t *testing.T) {
 		is(t, "III II 120", v.Level.Key, v.Advice.Level.Key, v.Facts["harmful_home_page_minutes"])
 	})
 }
+
+func TestEveryPlanWantsARevisionAfterADrill(t *testing.T) {
+	for _, c := range []struct{ plan, register, by string }{
+		{"default", "drill", ""},
+		{"cac", "drill", ""},
+		{"j1", "drill-city", ""},
+		{"j1", "drill-unit", "档案馆"},
+		{"j2", "drill", ""},
+		{"l", "drill", ""},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			home := newSite(t, city, must(activeplan.Open(c.plan)))
+			entry := withFields("日期", "1999-11-01")
+			entry.By = c.by
+			got := clocksText(must(home.Record(t.Context(), officer, c.register, entry)))
+			if want := "预案修订情况:overdue"; !strings.Contains(fmt.Sprint(got), want) {
+				t.Errorf("%s of %s: got the deadlines %v, want %s", c.register, c.plan, got, want)
+			}
+		})
+	}
+}

@@ -312,7 +312,7 @@ func TestDeliveriesAndPlansForThreatsAreTrackedToTheirEnd(t *testing.T) {
 
 func TestAnOverdueIssueIsEscalatedAlongTwoChains(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		_, plans := ownPlan(t, 1, "roles: {outside: [项目经理 | project manager]}\n")
+		_, plans := ownPlan(t, 1, "roles: {outside: [项目经理 | account manager]}\n")
 		home := newSite(t, county, plans)
 		escalated := func() (list []string) {
 			for _, n := range home.told("escalate/") {
@@ -325,12 +325,13 @@ func TestAnOverdueIssueIsEscalatedAlongTwoChains(t *testing.T) {
 		pass(15 * time.Hour)
 		is(t, "[]", escalated())
 		pass(2 * time.Hour)
-		is(t, "[功能性升级至技术负责人 垂直升级至项目经理project manager]", escalated())
+		is(t, "[功能性升级至技术负责人technical lead 垂直升级至项目经理account manager]", escalated())
 		corrected := r.Clocks[0].Offer.Entry
 		corrected.Fields["原因分析"] = "磁盘满"
 		r = must(home.Record(t.Context(), officer, "issue", corrected))
 		pass(2 * day)
-		is(t, "[功能性升级至技术支持中心 功能性升级至研发中心 垂直升级至项目管理团队]", escalated()[2:])
+		is(t, "[功能性升级至技术支持中心technical support centre 功能性升级至研发中心development centre "+
+			"垂直升级至项目管理团队project management team]", escalated()[2:])
 		solved := r.Clocks[0].Offer.Entry
 		solved.Fields["实际解决时间"] = "2000-01-04"
 		must(home.Record(t.Context(), officer, "issue", solved))

@@ -102,6 +102,11 @@ type OpenRequest struct {
 	Verified bool `json:"verified,omitempty" doc:"of a ticket or warning: the caller has verified it, and text is the conclusion"`
 	// Unverified holds a ticket back even under a plan that asks for no verdict.
 	Unverified bool `json:"unverified,omitempty" doc:"of a ticket: do not send it at once, whatever the plan allows"`
+
+	// Only the program sets these, for an intrusion across sites. A ticket with an Incident goes to the duty officer of
+	// its site instead of a unit, and ignores the Fields that its form lacks.
+	Incident      string         `json:"-"`
+	CampaignHosts []CampaignHost `json:"-"`
 }
 
 // Entry is a request to record an event in a case. The view of a case offers prefilled entries; see Offer.
@@ -178,6 +183,8 @@ type Filter struct {
 var (
 	ErrInvalid = errors.New("invalid")
 	ErrUnknown = errors.New("not found")
+
+	ErrDuplicate = errors.New("an open case already covers this intrusion")
 )
 
 func invalidf(format string, args ...any) error {

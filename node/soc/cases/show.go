@@ -3,6 +3,7 @@ package cases
 import (
 	"cmp"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -60,6 +61,8 @@ func (c *caseState) row(clocks []clock) Row {
 		Answered:       c.first(verified, graded, fixed, retestAsked).time(),
 		ReportingStats: c.reportingStats(clocks),
 		Delivery:       c.deliveryStatus(),
+		Incident:       c.Incident,
+		CampaignHosts:  c.listCampaignHosts(),
 	}
 	for _, e := range c.events {
 		// e.act is the log record that stores the event. Events that stay local to this site, such as drafts, do not
@@ -431,6 +434,7 @@ func (r Row) redactFor(who Caller) Row {
 		r.SourceIPs = nil
 		r.TargetIPs = nil
 		r.AssetNames = nil
+		r.CampaignHosts = nil
 	}
 	if !who.Staff && r.Kind != KindTicket {
 		r.ReportingStats = nil
@@ -439,4 +443,14 @@ func (r Row) redactFor(who Caller) Row {
 		r.Groups = nil
 	}
 	return r
+}
+
+// listCampaignHosts trusts only the site that has opened the case.
+func (c *caseState) listCampaignHosts() (hosts []CampaignHost) {
+	for _, e := range c.events {
+		if len(e.CampaignHosts) > 0 && strings.HasPrefix(c.number, e.origin().String()+"-") {
+			hosts = append(hosts, e.CampaignHosts...)
+		}
+	}
+	return hosts
 }

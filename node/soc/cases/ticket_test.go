@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"maps"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -230,5 +231,42 @@ func TestAFullLogRefusesNewCasesAndLetsOthersClose(t *testing.T) {
 		}
 		home.enter(officer, n, entry(retested, "result", "passed"), entry(closed))
 		is(t, "["+n+"]", home.list(archives, Filter{State: "closed"}))
+	})
+}
+
+func TestATicketToAWholeSite(t *testing.T) {
+	inTree(t, func(t *testing.T, above, home *site) {
+		first := []CampaignHost{{Site: home.Log.Site, Address: "10.0.0.8"}}
+		incident := OpenRequest{Kind: KindIncident, Title: "跨站点入侵", CampaignHosts: first}
+		request := ticket()
+		request.Site = home.Log.Site
+		request.Incident = above.open(incident)
+		request.CampaignHosts = first
+		request.Fields["a field of another plan"] = "ignored"
+		number := above.open(request)
+		for _, again := range []OpenRequest{incident, request} {
+			if _, err := above.Open(t.Context(), officer, again); !errors.Is(err, ErrDuplicate) {
+				t.Errorf("opening the %s again: got %v, want ErrDuplicate", again.Kind, err)
+			}
+		}
+		later := []CampaignHost{{Site: home.Log.Site, Name: "pc2"}}
+		for _, want := range []error{nil, ErrDuplicate} {
+			if err := above.AddCampaignHosts(t.Context(), systemCaller, number, Entry{Text: "pc2"}, later); !errors.Is(err, want) {
+				t.Errorf("adding a host: got %v, want %v", err, want)
+			}
+		}
+		pass(time.Minute)
+
+		if got := home.view(number).Row; got.Sent.IsZero() || len(got.CampaignHosts) != 2 {
+			t.Errorf("got the ticket %+v, want it sent, with two hosts", got)
+		}
+		notices := home.told(number)
+		if len(notices) == 0 || slices.ContainsFunc(notices, func(n Notice) bool { return !n.ToDutyOfficer || n.Units != nil }) {
+			t.Errorf("got the notices %+v, want some, and only to the duty officer", notices)
+		}
+		if _, err := home.View(t.Context(), officer, request.Incident); !errors.Is(err, ErrUnknown) {
+			t.Errorf("reading the incident at the county: got %v, want ErrUnknown", err)
+		}
+		home.enter(officer, number, entry(retestAsked), entry(retested, "result", "passed"), entry(closed))
 	})
 }

@@ -1,6 +1,7 @@
 package cases
 
 import (
+	"slices"
 	"time"
 
 	"fengsui/analyze/evidence"
@@ -64,6 +65,30 @@ type Row struct {
 	TargetIPs []string `json:"target_ips,omitempty" doc:"its address, and the targets of its path"`
 	// AssetNames holds the names of the assets at TargetIPs.
 	AssetNames []string `json:"asset_names,omitempty" doc:"what stands at these"`
+
+	Incident      string         `json:"incident,omitempty" doc:"of a ticket to a whole site: the incident of a site above"`
+	CampaignHosts []CampaignHost `json:"campaign_hosts,omitempty" doc:"for staff: its hosts in an intrusion across sites"`
+}
+
+// CampaignHost is a host in an intrusion across sites. It has no ID if its site had not listed it yet.
+type CampaignHost struct {
+	ID      string        `json:"id,omitempty"`
+	Site    identity.Site `json:"site"`
+	Address string        `json:"address,omitempty"`
+	Name    string        `json:"name,omitempty"`
+}
+
+// IsSame reports whether both are one host. An address may pass to another host, so it counts only without an ID.
+func (h CampaignHost) IsSame(other CampaignHost) bool {
+	if h.ID != "" && other.ID != "" {
+		return h.ID == other.ID
+	}
+	return h.Site == other.Site && (h.Address != "" && h.Address == other.Address || h.Name != "" && h.Name == other.Name)
+}
+
+// HasCampaignHost reports whether the case names a host.
+func (r *Row) HasCampaignHost(h CampaignHost) bool {
+	return slices.ContainsFunc(r.CampaignHosts, h.IsSame)
 }
 
 // Listing is a page of cases, the newest first. Open counts the open cases that match the filter, on all pages.
@@ -301,6 +326,10 @@ type Hop struct {
 	// HostCompromised and WayIn keep the verdict on the site's own host, which rests on all of its alerts.
 	HostCompromised bool   `json:"host_compromised,omitempty" doc:"the list of hosts shows this host as compromised"`
 	WayIn           string `json:"way_in,omitempty" doc:"how the intruder came in, in Chinese"`
+
+	// Of the hops of one host, that with the latest TracesAt has its current Traces.
+	Traces   string    `json:"traces,omitempty" doc:"the intruder's documents, files, servers, tasks and accounts, in Chinese"`
+	TracesAt time.Time `json:"traces_at,omitzero" doc:"when they were read"`
 }
 
 // Task is a step of a procedure, a duty from the plan, or a task that a user has added.

@@ -327,11 +327,11 @@ var (
 	roleName = format{
 		isReference: true, expected: "a role of the plan",
 		parse: func(refs *references, text string) string {
-			role, _ := refs.plan.Role(text)
+			role, _ := refs.plan.FindContactRole(text)
 			return role.EN
 		},
 		display: func(refs *references, value string, zh bool) string {
-			if role, ok := refs.plan.Role(value); ok && zh {
+			if role, ok := refs.plan.FindContactRole(value); ok && zh {
 				return role.ZH
 			}
 			return value

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"net/netip"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -116,6 +117,23 @@ func TestEntriesMustFitEachOther(t *testing.T) {
 		if !errors.Is(err, docstore.ErrInvalid) {
 			t.Errorf("removing what others name: %v", err)
 		}
+	}
+}
+
+func TestPeopleHoldTheRolesOfBothEscalationChains(t *testing.T) {
+	book := directorytest.County(t, docstoretest.New(t))
+	person := *sure(book.View()).Person("luo")
+	titles := []string{"技术负责人", "技术支持中心", "研发中心", "项目经理", "项目管理团队", "项目领导小组"}
+	person.Roles = slices.Clone(titles)
+	sure(book.Persons.Save(t.Context(), person))
+	var got []string
+	for _, holding := range sure(book.View()).Holdings(sure(plan.Load("default")), "here") {
+		if !holding.MustFill && slices.Equal(holding.Persons, []string{"luo"}) {
+			got = append(got, holding.ZH)
+		}
+	}
+	if !slices.Equal(got, titles) {
+		t.Errorf("got the optional roles %v, want %v", got, titles)
 	}
 }
 

@@ -229,7 +229,7 @@ type Holding struct {
 // Holdings lists all roles of a plan. The site must fill the roles of the given tiers.
 func (v *View) Holdings(p *plan.Plan, tiers ...string) []Holding {
 	list := []Holding{}
-	for _, r := range p.Roles {
+	for _, r := range p.ListContactRoles() {
 		h := Holding{Role: r.EN, ZH: r.ZH, Tier: r.Tier, MustFill: slices.Contains(tiers, r.Tier), Persons: []string{}}
 		for _, p := range v.Persons {
 			unit := v.units[p.Unit]

@@ -8,13 +8,15 @@ import (
 // Correction is a newer version of a built-in plan. It is only offered: a site's own plan never changes by itself.
 type Correction struct{ Old, New *Plan }
 
-// corrections holds the earlier and the current version of each built-in plan.
+// corrections pairs each earlier version of a built-in plan with the current one.
 var corrections = sync.OnceValue(func() (list []Correction) {
 	for _, id := range Shipped() {
-		old, errOld := Load(BaseName(id))
 		current, errCurrent := Load(id)
-		if errOld == nil && errCurrent == nil { // a test verifies that every built-in plan parses
-			list = append(list, Correction{Old: old, New: current})
+		for _, name := range ListEarlierVersions(id) {
+			old, errOld := Load(name)
+			if errOld == nil && errCurrent == nil { // a test verifies that every built-in plan parses
+				list = append(list, Correction{Old: old, New: current})
+			}
 		}
 	}
 	return list
@@ -43,6 +45,9 @@ func (p *Plan) listRuleIDs() (ids []string) {
 	}
 	for _, r := range p.Registers {
 		ids = append(ids, r.ID)
+		for _, d := range r.Deadlines {
+			ids = append(ids, r.ID+"/"+d.Fill)
+		}
 	}
 	return ids
 }

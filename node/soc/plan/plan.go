@@ -367,8 +367,10 @@ func normalizeRoman(key string) string {
 }
 
 // Role looks up a role by its Chinese or English name.
-func (p *Plan) Role(name string) (Role, bool) {
-	for _, r := range p.Roles {
+func (p *Plan) Role(name string) (Role, bool) { return findRole(p.Roles, name) }
+
+func findRole(roles []Role, name string) (Role, bool) {
+	for _, r := range roles {
 		if r.EN == name || r.ZH == name {
 			return r, true
 		}

@@ -20,7 +20,11 @@ func TestEveryBuiltInRuleFitsItsShippedRegister(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	registers := slices.Concat(p.Registers, j2.Registers)
+	j1, err := Load("j1")
+	if err != nil {
+		t.Fatal(err)
+	}
+	registers := slices.Concat(p.Registers, j2.Registers, j1.Registers)
 	for id, x := range all {
 		i := slices.IndexFunc(registers, func(r RecordList) bool { return r.ID == id })
 		if i < 0 || !reflect.DeepEqual(registers[i].RecordRules, x.rules) {

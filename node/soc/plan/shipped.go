@@ -27,9 +27,21 @@ func Shipped() []string {
 	return ids
 }
 
-// earlierVersions lists the versions in plans/earlier. Their texts must never change, because sites' plans are based
-// on them.
+// earlierVersions lists the versions of release 0.4, which are in plans/earlier. Later versions are kept there as
+// ID@VERSION.yaml. These texts must never change, because sites' plans are based on them.
 var earlierVersions = map[string]string{"default": "2", "j1": "2", "j2": "2", "l": "2", "cac": "1"}
+
+// ListEarlierVersions returns the names of a built-in plan's superseded versions, the oldest first.
+func ListEarlierVersions(id string) []string {
+	names := []string{BaseName(id)}
+	entries, _ := files.ReadDir("plans/earlier") // cannot fail: the directory is embedded
+	for _, e := range entries {
+		if strings.HasPrefix(e.Name(), id+"@") {
+			names = append(names, strings.TrimSuffix(e.Name(), ".yaml"))
+		}
+	}
+	return names
+}
 
 // BaseName returns the built-in plan that based_on names. A name without a version means the version of release 0.4,
 // so that an upgrade does not change a site's plan, and nodes of two releases read it alike.
@@ -61,6 +73,8 @@ func ShippedText(name string) ([]byte, error) {
 	dir := "plans"
 	if hasVersion && version == earlierVersions[id] {
 		dir = "plans/earlier"
+	} else if hasVersion && slices.Contains(ListEarlierVersions(id), name) {
+		return files.ReadFile("plans/earlier/" + name + ".yaml")
 	}
 	text, err := files.ReadFile(path.Join(dir, id+".yaml"))
 	if err != nil || hasVersion && !bytes.Contains(text, []byte("\nversion: "+version+"\n")) {

@@ -21,13 +21,18 @@ func suggestCompromised(summary *stats.Summary) string {
 	case hosts.Compromised == 0 && summary.Coverage.HasNoData():
 		return textIf(hosts.HighlySuspect, "本期"+describeSuspects(hosts)+"。")
 	case hosts.Compromised == 0:
-		return limitToData(summary, "本期未发现失陷主机") + textIf(hosts.HighlySuspect, "，"+describeSuspects(hosts)) + "。"
+		return limitToData(summary, "本期未发现失陷主机") + textIf(hosts.HighlySuspect, "，"+describeSuspects(hosts)) + "。" +
+			describeCampaigns(hosts)
 	}
 	states := textIf(hosts.Unhandled, "，{未处置主机} 台尚未处置") + textIf(hosts.Contained, "，{已隔离主机} 台已隔离") +
 		textIf(hosts.Cleaned, "，{已清除主机} 台已清除")
 	return "本期共有失陷主机 {失陷主机} 台" + strings.Replace(states, "，", "，其中 ", 1) +
 		textIf(hosts.HighlySuspect, "；另"+describeSuspects(hosts)) + "。" +
-		textIf(int64(len(hosts.Controllers)), "域控制器 {失陷域控} 失陷，全域的账号和主机都可能受到影响。")
+		textIf(int64(len(hosts.Controllers)), "域控制器 {失陷域控} 失陷，全域的账号和主机都可能受到影响。") + describeCampaigns(hosts)
+}
+
+func describeCampaigns(hosts *stats.CompromisedHosts) string {
+	return textIf(int64(len(hosts.Campaigns)), "发现跨站点入侵 {跨站点入侵} 起。")
 }
 
 // suggestHostMeasures proposes what to do about the unhandled hosts. It orders no isolation of them all, because that
@@ -58,12 +63,13 @@ func compromisedPlaceholders(hosts *stats.CompromisedHosts) []Number {
 		{Name: "已清除主机", Value: printdoc.Count(hosts.Cleaned)},
 		{Name: "高可疑主机", Value: printdoc.Count(hosts.HighlySuspect)},
 		{Name: "待核实主机", Value: printdoc.Count(hosts.Unverified)},
+		{Name: "跨站点入侵", Value: printdoc.Count(int64(len(hosts.Campaigns)))},
 	}
 }
 
 // compromisedTables returns the table of compromised and highly suspect hosts. Its columns are the host, its unit
 // (organisation), the verdict, the threat, the time first seen, and the state at the time of counting. If not all hosts
-// are listed, the caption gives the total.
+// are listed, the caption gives the total. The hosts' traces and the intrusions across sites follow.
 func compromisedTables(summary *stats.Summary) []printdoc.Table {
 	hosts := summary.CompromisedHosts
 	if hosts == nil {
@@ -76,6 +82,7 @@ func compromisedTables(summary *stats.Summary) []printdoc.Table {
 	if total := hosts.Compromised + hosts.HighlySuspect; total > int64(len(hosts.Hosts)) {
 		table.Caption += fmt.Sprintf("（共 %d 台，列出前 %d 台）", total, len(hosts.Hosts))
 	}
+	traces := printdoc.Table{Caption: "入侵痕迹", Columns: []string{"主机", "单位", "痕迹"}}
 	for _, h := range hosts.Hosts {
 		layout := "01-02 15:04"
 		if h.First.In(stats.Beijing()).Year() != summary.Period.From.In(stats.Beijing()).Year() {
@@ -85,6 +92,23 @@ func compromisedTables(summary *stats.Summary) []printdoc.Table {
 			h.Host, cmp.Or(h.Unit, h.SiteName, h.Site), h.Certainty, h.Threat,
 			beijing.Format(h.First, layout), h.State,
 		})
+		if h.Traces != "" {
+			traces.Rows = append(traces.Rows, []string{h.Host, cmp.Or(h.Unit, h.SiteName, h.Site), h.Traces})
+		}
 	}
-	return []printdoc.Table{table}
+	return []printdoc.Table{table, traces, buildCampaignTable(hosts.Campaigns)}
+}
+
+func buildCampaignTable(campaigns []stats.Campaign) printdoc.Table {
+	table := printdoc.Table{Caption: "跨站点入侵", Columns: []string{"威胁", "最早活动", "涉及站点（按时间先后）", "控制端"}}
+	for _, c := range campaigns {
+		var sites []string
+		for _, s := range c.Sites {
+			sites = append(sites, fmt.Sprintf("%s %d 台", cmp.Or(s.SiteName, s.Site), s.Hosts))
+		}
+		table.Rows = append(table.Rows, []string{
+			c.Threat, beijing.FormatMinute(c.First, noValue), strings.Join(sites, "、"), cmp.Or(joinFirstNames(c.Controllers), noValue),
+		})
+	}
+	return table
 }

@@ -192,6 +192,10 @@ func placeholderValues(summary *stats.Summary) (list []Number) {
 			list = append(list, Number{Name: name, Value: number.Value, Measure: m, Former: true})
 		}
 	}
+	if hasGroups(summary) {
+		merged := summary.Total[stats.Groups] - summary.Total[stats.FurtherSteps]
+		list = append(list, Number{Name: "归并后告警组", Value: printdoc.Count(merged)})
+	}
 	list = append(list, compromisedPlaceholders(summary.CompromisedHosts)...)
 	list = append(list, attackPlaceholders(summary.Attacks)...)
 	// These are the open vulnerabilities, those of them that are high or critical, and the security score.
@@ -350,6 +354,7 @@ func suggestAlerts(summary *stats.Summary) string {
 		atLeast = "至少"
 	}
 	return "本期监测到告警" + atLeast + " {告警组} 组，其中危急 {危急告警组} 组、高危 {高危告警组} 组。" +
+		textIf(summary.Total[stats.FurtherSteps], "同一次漏洞利用的各步骤归并后为 {归并后告警组} 组。") +
 		"同一天内的同类告警合为一组，" + describeHits(summary.Total) + change + "。"
 }
 

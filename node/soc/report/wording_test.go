@@ -140,3 +140,17 @@ func TestAReportNamesAFallenDomainControllerAndIsolatesNoHostUnchecked(t *testin
 		s.says(v, "1997-04-20 08:00")
 	})
 }
+
+func TestAReportCountsTheStepsOfOneExploitOnce(t *testing.T) {
+	inTree(t, func(t *testing.T, s, _ *site) {
+		totals := seedUnits(s, 1)
+		for _, rule := range []string{"zeros", "repeats", "accepted", "succeeded", "emptied", "set"} {
+			g := dailytest.NewAttack(city, time.Now().Add(-24*time.Hour), 1, sharedAttacker)
+			g.Rule = rule
+			g.CVEs = "CVE-2020-1472"
+			totals.Raise(g, "")
+			totals.StoreAll()
+		}
+		checkSection(t, must(s.Begin(t.Context(), staff("chen"), "last-day")), "overview", "各步骤归并后为 1 组。")
+	})
+}

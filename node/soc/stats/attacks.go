@@ -129,6 +129,10 @@ func (t *tally) isOutsideAttack(a *daily.Attack) bool {
 	if !a.Flags.Has(daily.FromOutside) {
 		return false
 	}
+	// A host of another site is no outside attacker, but a control server counts wherever it is.
+	if t.FindOwner != nil && !a.Flags.Has(daily.CallByVictim) && t.FindOwner(a.Attacker) != "" {
+		return false
+	}
 	// The attacker's address may have been registered for a unit since the alert.
 	return t.unit == nil || t.unit.findOwner(a.Victim) == t.unit.ID && t.unit.findOwner(a.Attacker) == ""
 }

@@ -21,6 +21,23 @@ type CompromisedHosts struct {
 
 	Controllers            []string `json:"domain_controllers,omitempty" doc:"the domain controllers among the compromised hosts"`
 	HasUnhandledController bool     `json:"unhandled_controller,omitempty" doc:"one of them is neither contained nor cleaned"`
+
+	Campaigns []Campaign `json:"campaigns,omitempty" doc:"intrusions across sites, the widest first"`
+}
+
+// Campaign is a row in a report's table of intrusions across sites.
+type Campaign struct {
+	Threat      string         `json:"threat" doc:"in Chinese"`
+	First       time.Time      `json:"first"`
+	Controllers []string       `json:"controllers,omitempty" doc:"the addresses of its control servers"`
+	Sites       []CampaignSite `json:"sites" doc:"in order of time"`
+}
+
+// CampaignSite counts the hosts of a Campaign at one site.
+type CampaignSite struct {
+	Site     string `json:"site"`
+	SiteName string `json:"site_name,omitempty"`
+	Hosts    int    `json:"hosts"`
 }
 
 // CompromisedHost is a row in a report's table of hosts. Its texts are in Chinese.
@@ -33,6 +50,7 @@ type CompromisedHost struct {
 	Threat    string    `json:"threat"`
 	State     string    `json:"state"`
 	First     time.Time `json:"first"`
+	Traces    string    `json:"traces,omitempty" doc:"the intruder's documents, files, servers, tasks and accounts"`
 }
 
 func (t *tally) findCompromised(ctx context.Context) (*CompromisedHosts, error) {
@@ -49,6 +67,12 @@ func (t *tally) findCompromised(ctx context.Context) (*CompromisedHosts, error) 
 		h.SiteName = t.siteName(identity.Site(h.Site))
 		if t.unit != nil {
 			h.Threat = t.unit.HideOthers(h.Threat)
+			h.Traces = t.unit.HideOthers(h.Traces)
+		}
+	}
+	for _, c := range found.Campaigns {
+		for i, s := range c.Sites {
+			c.Sites[i].SiteName = t.siteName(identity.Site(s.Site))
 		}
 	}
 	return found, nil

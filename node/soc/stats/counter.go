@@ -63,6 +63,8 @@ type Counter struct {
 	BlockOrders func() ([]BlockOrder, error)
 	// Locate returns the place of an address, or "".
 	Locate func(address string) string
+	// FindOwner returns the one site whose ranges contain an address, or "". It may be nil.
+	FindOwner func(netip.Addr) identity.Site
 
 	attacksMu sync.Mutex // lets one report at a time use WorkBytes
 }
@@ -532,7 +534,7 @@ func (t *tally) sortRows() {
 	t.Units = t.Units[:min(len(t.Units), unitsMax)]
 	rest := t.remainder(t.Units)
 	// Alert groups carry no unit, so their total is not the rest of any.
-	for _, measure := range []string{Groups, CriticalGroups, HighGroups, Hits, Unassigned, Taken, TakeSeconds} {
+	for _, measure := range []string{Groups, CriticalGroups, HighGroups, FurtherSteps, Hits, Unassigned, Taken, TakeSeconds} {
 		delete(rest, measure)
 	}
 	if len(rest) > 0 {

@@ -14,7 +14,7 @@ import (
 )
 
 // BenchmarkMonthOfAProvince counts 30 stored days with as many sites, groups, attackers and victims as make
-// bench-province has at full size. It takes a minute, because it has no ledger, cases or hosts.
+// bench NAME=province has at full size. It takes a minute, because it has no ledger, cases or hosts.
 func BenchmarkMonthOfAProvince(b *testing.B) {
 	const days, counties, groupsPerDay, attackers = 30, 122, 110_000, 1 << 16
 	now := time.Now()

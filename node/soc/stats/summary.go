@@ -45,6 +45,7 @@ const (
 	CriticalGroups = "critical_groups" // alert groups of the level critical
 	HighGroups     = "high_groups"     // alert groups of the level high, without the critical ones
 	Hits           = "hits"            // matches of all alert groups, folded repeats included
+	FurtherSteps   = "further_steps"   // alert groups that are steps of an exploit that another group stands for
 	Unassigned     = "unassigned"      // alert groups without an assignee
 	Taken          = "taken"           // alert groups that a user has acted on
 	TakeSeconds    = "take_seconds"    // total time that the Taken groups waited for a user to act

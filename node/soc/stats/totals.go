@@ -168,6 +168,9 @@ func (t *tally) addGroupsOfDay(key daily.SiteDay, totals *daily.Totals, rows []C
 		counts[Unassigned] += totals.Unassigned
 		counts[Taken] += totals.ActedOn
 		counts[TakeSeconds] += totals.WaitSeconds
+		if totals.FurtherSteps > 0 {
+			counts[FurtherSteps] += totals.FurtherSteps
+		}
 	}
 }
 

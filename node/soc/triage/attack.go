@@ -9,6 +9,7 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/gmcrypto/identity"
 )
 
 const (
@@ -25,7 +26,7 @@ type Attack struct {
 	ID ID `json:"id" doc:"that of its first group"`
 	// Level is the level of the most severe group, from 1 (critical) to 4 (low). A breach (see Breached) can be more
 	// severe than its groups: its level is 2 or 1, and always 1 once it spans four stages.
-	Level int `json:"level" doc:"of its gravest group; a breach is at least 2, and 1 from four stages on"`
+	Level int `json:"level" doc:"of its gravest group; at least 2 for a breach or three sites, and 1 for a breach of four stages"`
 	// Escalated reports whether Level is more severe than the level of every group.
 	Escalated bool `json:"raised,omitempty" doc:"the level is graver than that of any of its groups"`
 	// Breached reports whether the attack reached a stage beyond mere attempts.
@@ -42,6 +43,8 @@ type Attack struct {
 	Groups     int               `json:"groups"`
 	// Open counts the groups that no analyst has taken or closed.
 	Open int `json:"open" doc:"groups that nobody has"`
+	// Sites lists the sites that have raised its groups, in the order in which they were hit.
+	Sites []identity.Site `json:"sites,omitempty" doc:"in the order in which they were hit"`
 	// Steps lists the attack's groups in the order of their first alerts. It holds at most maxListedGroups, including
 	// some of every stage.
 	Steps []Group `json:"steps" doc:"its groups by their first alert: at most 50, with some of every stage"`
@@ -214,6 +217,9 @@ func (c correlation) describe(a *correlate.Attack, now time.Time) Attack {
 			out.Open++
 		}
 		out.Alerts += g.Count
+		if !slices.Contains(out.Sites, g.Origin) {
+			out.Sites = append(out.Sites, g.Origin)
+		}
 		if g.Level <= out.Level { // this group is as severe as the whole attack
 			out.Escalated = false
 		}

@@ -51,7 +51,46 @@ func (r row) isDeviceReport() bool {
 // mayJoinLine reports whether the row may join another line of its attacker and victim. Besides a device's report, that
 // is a row that names a vulnerability, because each step of one exploit may have a detection of its own.
 func (r row) mayJoinLine() bool {
-	return r.isDeviceReport() || r.group.CVEs != "" && r.group.Attacker != "" && r.group.Victim != ""
+	return r.isDeviceReport() || r.group.IsExploitStep()
+}
+
+// IsExploitStep reports whether the group names a vulnerability, an attacker and a victim.
+func (g *Group) IsExploitStep() bool { return g.CVEs != "" && g.Attacker != "" && g.Victim != "" }
+
+// exploitKey is the same for all steps of one exploit.
+type exploitKey struct {
+	pair
+	cves string
+	day  int64
+}
+
+// exploitSet holds the most severe step of each exploit.
+type exploitSet map[exploitKey]row
+
+// add reports whether the row is a step of an exploit. It ignores any other row.
+func (s exploitSet) add(r row) bool {
+	g := r.group
+	if !g.IsExploitStep() {
+		return false
+	}
+	key := exploitKey{g.pair(), g.CVEs, dayOf(g.Last).Unix()}
+	known, isKnown := s[key]
+	if !isKnown || cmp.Or(g.Level-known.group.Level, r.rankEvidence()-known.rankEvidence(), cmp.Compare(g.ID, known.group.ID)) < 0 {
+		s[key] = r
+	}
+	return true
+}
+
+// countFurtherSteps returns how many rows are steps of an exploit that another row stands for.
+func countFurtherSteps(rows []row) int {
+	exploits := exploitSet{}
+	steps := 0
+	for _, r := range rows {
+		if exploits.add(r) {
+			steps++
+		}
+	}
+	return steps - len(exploits)
 }
 
 // foldLines yields all rows as the lines that the list displays. First, foldRequests folds the rows that come from the

@@ -105,3 +105,29 @@ func TestTheStepsOfOneExploitShareARow(t *testing.T) {
 		t.Errorf("got the rows %q, want %q", got, want)
 	}
 }
+
+func TestTheStepsOfOneExploitCountOnce(t *testing.T) {
+	o := newOffice(t)
+	at := time.Now().Add(-time.Hour)
+	for _, rule := range []string{"zeros", "repeats", "accepted", "succeeded", "emptied", "set", "other", "elsewhere", "no CVE"} {
+		g := finding(rule, "", at)
+		g.CVEs = "CVE-2020-1472"
+		switch rule {
+		case "succeeded":
+			g.Level = 1
+		case "other":
+			g.CVEs = "CVE-2021-1675"
+		case "elsewhere":
+			g.Victim = database
+		case "no CVE":
+			g.CVEs = ""
+		}
+		o.alerts = append(o.alerts, g)
+	}
+	if got := must(o.List(t.Context(), chen, Filter{Limit: 1})); got.Total != 9 || got.FurtherSteps != 5 {
+		t.Errorf("got %d groups with %d further steps, want 9 with 5", got.Total, got.FurtherSteps)
+	}
+	if got := must(o.Waiting(t.Context(), chen, "")); got.Count != 4 || got.First[0].Rule != "succeeded" {
+		t.Errorf("got %d waiting groups, led by %q; want 4, led by the critical step", got.Count, got.First[0].Rule)
+	}
+}

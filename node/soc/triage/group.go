@@ -87,7 +87,7 @@ type Group struct {
 
 	Payload string `json:"-"` // of the newest alert that quotes one; "" for groups from the event store
 	Family  string `json:"-"` // malware family, if the rule names one
-	CVEs    string `json:"-"` // the vulnerabilities that the rule names, with spaces between
+	CVEs    string `json:"cves,omitempty" doc:"the vulnerabilities that the rule names, with spaces between"`
 
 	Causes   []ID      `json:"causes,omitempty" doc:"the groups from which it is derived; it is marked as false with them"`
 	Variants []Variant `json:"-"` // of the alerts that have details; nil for groups from the event store

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
+	"slices"
 	"time"
 
 	"fengsui/analyze/hostmap"
@@ -104,4 +106,38 @@ func (svc *Service) groupsOfLastDays(
 		return nil, Listing{}, fmt.Errorf("%w: days must be between 1 and %d", ErrInvalid, maxImpactDays)
 	}
 	return svc.groupsInPeriod(ctx, &Filter{Scope: scope, From: now.Add(-time.Duration(days) * day), wanted: wanted}, now)
+}
+
+// Survey describes a selection of the groups of the last days.
+type Survey struct {
+	Impact
+	Rules     int
+	Sites     []identity.Site
+	IsPartial bool // the oldest groups are missing
+}
+
+// SurveyGroups counts the groups of the last seven days for which keep returns true. It changes nothing.
+func (svc *Service) SurveyGroups(ctx context.Context, findings *Findings, keep func(*Group) bool) (out Survey, _ error) {
+	now := time.Now().UTC()
+	groups, period, err := svc.groupsOfLastDays(ctx, "", defaultImpactDays, now, nil /* wanted: all */)
+	if err != nil {
+		return out, err
+	}
+	groups = slices.DeleteFunc(groups, func(g *Group) bool { return !keep(g) })
+	statuses, err := svc.statusesOf(groups)
+	if err != nil {
+		return out, err
+	}
+	rules := map[ruleRef]bool{}
+	sites := map[identity.Site]bool{}
+	for i, g := range groups {
+		impact := findings.measureImpact(g, statuses[i], now)
+		out.add(&impact)
+		rules[g.ruleRef()] = true
+		sites[g.Origin] = true
+	}
+	out.Rules = len(rules)
+	out.Sites = slices.Sorted(maps.Keys(sites))
+	out.IsPartial = !period.Partial.IsZero()
+	return out, nil
 }

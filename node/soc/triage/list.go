@@ -125,6 +125,8 @@ type Listing struct {
 	Partial time.Time          `json:"partial,omitzero" doc:"before this moment groups are missing: they are too many, or the event store does not answer"`
 	Loading bool               `json:"loading,omitempty" doc:"with no_wait: groups are still being loaded, so ask again"`
 
+	FurtherSteps int `json:"further_steps,omitempty" doc:"subtract it from total to count one CVE between two hosts once a day"`
+
 	FacetsPartial bool `json:"facets_partial,omitempty" doc:"the facets' values that are not selected count only the newest groups"`
 
 	Folded  map[ID][]Group `json:"folded,omitempty" doc:"with fold: the other groups of each row, by the id of its first"`
@@ -168,6 +170,7 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 	if err != nil {
 		return out, err
 	}
+	out.FurtherSteps = countFurtherSteps(rows)
 	if q.By != "" {
 		out.fillBuckets(rows, &q, sortOrder, now)
 	} else {

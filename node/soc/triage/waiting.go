@@ -12,7 +12,7 @@ import (
 
 // Waiting summarizes the alert groups of the last seven days that need a person's attention. A group aggregates alerts
 // with the same key. It needs attention if it is critical or high and unassigned, or if it was handed over to the
-// caller or the caller's site and has not been taken yet.
+// caller or the caller's site and has not been taken yet. The unassigned steps of one exploit count as one group.
 type Waiting struct {
 	Count int `json:"count" doc:"critical and high groups that nobody has taken, and any that were handed to the caller or to this site"`
 	// First holds at most ten of the counted groups: the most severe first, then those that have waited longest.
@@ -67,18 +67,28 @@ func (svc *Service) Waiting(ctx context.Context, me Person, scope Scope) (Waitin
 		return cmp.Or(cmp.Compare(a.group.Level, b.group.Level), a.group.First.Compare(b.group.First),
 			cmp.Compare(a.group.ID, b.group.ID))
 	}}
+	addOpen := func(r row) {
+		out.countUntaken(r.group)
+		if r.group.Level <= maxUrgentLevel {
+			out.Count++
+			topGroups.Offer(r)
+		}
+	}
+	exploits := exploitSet{}
 	for i, g := range groups {
 		// current brings the stored status up to date: for example, a closed group with new alerts is open again.
 		s := statuses[i].current(now, g)
-		if s.State == StateOpen {
-			out.countUntaken(g)
-		}
-		urgentAndOpen := s.State == StateOpen && g.Level <= maxUrgentLevel
-		handedToMe := s.State == StateHanded && s.Holder.covers(me)
-		if urgentAndOpen || handedToMe {
+		r := row{group: g, status: statuses[i], state: s.State}
+		switch {
+		case s.State == StateHanded && s.Holder.covers(me):
 			out.Count++
-			topGroups.Offer(row{group: g, status: statuses[i], state: s.State})
+			topGroups.Offer(r)
+		case s.State == StateOpen && !exploits.add(r):
+			addOpen(r)
 		}
+	}
+	for _, r := range exploits {
+		addOpen(r)
 	}
 	first, _ := topGroups.Sort()
 	out.First = make([]Group, len(first))

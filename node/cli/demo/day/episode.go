@@ -20,6 +20,7 @@ type episode struct {
 	port   uint16
 
 	request, agent string // HTTP request line and User-Agent; without a request, only body is sent
+	host           string // the Host header; "" for the portal's name
 	body           string
 	page           string // the body of the response; "" for a page that only names the status
 }
@@ -119,8 +120,8 @@ func (s *Site) addConnection(t *Traces, from, to netip.Addr, e episode, status s
 	agent := cmp.Or(e.agent, browserUserAgent)
 	page := cmp.Or(e.page, "<html><body>"+status+"</body></html>\n")
 	c.Send(packet.ToServer, fmt.Appendf(nil,
-		"%s HTTP/1.1\r\nHost: zwfw.example\r\nUser-Agent: %s\r\nContent-Length: %d\r\n\r\n%s", e.request, agent,
-		len(e.body), e.body))
+		"%s HTTP/1.1\r\nHost: %s\r\nUser-Agent: %s\r\nContent-Length: %d\r\n\r\n%s", e.request,
+		cmp.Or(e.host, "zwfw.example"), agent, len(e.body), e.body))
 	c.Send(packet.ToClient, fmt.Appendf(nil,
 		"HTTP/1.1 %s\r\nServer: nginx\r\nContent-Type: text/html\r\nContent-Length: %d\r\n\r\n%s", status, len(page),
 		page))

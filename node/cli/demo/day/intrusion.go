@@ -31,7 +31,7 @@ func (s *Site) Intrusion(now time.Time) *Traces {
 	}{
 		{33 * time.Minute, s.lookUpPortal},
 		{32 * time.Minute, s.exploitLog4j},
-		{24 * time.Minute, s.useWebShell},
+		{24 * time.Minute, func(t *Traces) { s.useWebShell(t, netip.MustParseAddr(Intruder), s.Portal()) }},
 		{13 * time.Minute, s.addAccount},
 		{time.Minute, s.openReverseShell},
 	} {
@@ -92,7 +92,7 @@ func encodeBER(tag byte, content string) string {
 
 // useWebShell sends commands to a Behinder web shell. Only the fixed beginning of its answers is real; random bytes
 // stand for the encrypted rest.
-func (s *Site) useWebShell(t *Traces) {
+func (s *Site) useWebShell(t *Traces, from, to netip.Addr) {
 	const answerPrefix = "mAUYLzmqn5QPDkyI5lvSp0f"
 	for range 3 {
 		command := episode{
@@ -101,7 +101,7 @@ func (s *Site) useWebShell(t *Traces) {
 			body:    s.randomBase64(600),
 			page:    answerPrefix + s.randomBase64(90),
 		}
-		s.addConnection(t, netip.MustParseAddr(Intruder), s.Portal(), command, "200 OK")
+		s.addConnection(t, from, to, command, "200 OK")
 		t.packets.Now = t.packets.Now.Add(20 * time.Second)
 	}
 }

@@ -35,7 +35,7 @@ func TestAuditInAGuest(t *testing.T) {
 		return
 	}
 	if os.Getenv("AUDIT_GUEST") == "" || runtime.GOARCH != "amd64" {
-		t.Skip("boots a virtual machine on x86-64 (make e2e-audit)")
+		t.Skip("boots a virtual machine on x86-64 (make e2e NAME=audit)")
 	}
 	testenv.Programs(t, "perl")
 	machine := guest.Machine{

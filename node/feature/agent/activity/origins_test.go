@@ -41,7 +41,7 @@ func recordOnEachRelease(t *testing.T, scenes []originScene) {
 		return
 	}
 	if os.Getenv("AUDIT_GUEST") == "" || runtime.GOARCH != "amd64" {
-		t.Skip("boots a virtual machine on x86-64 (make e2e-audit)")
+		t.Skip("boots a virtual machine on x86-64 (make e2e NAME=audit)")
 	}
 	for _, release := range []string{"bookworm", "trixie"} {
 		out := guest.Run(t, guest.Machine{

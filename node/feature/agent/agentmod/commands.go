@@ -27,13 +27,6 @@ import (
 	"fengsui/node/siem/enforce"
 )
 
-// These are the shares of its host's resources that an agent may use. They are set by section 6.1 of the LD/T standard,
-// a Chinese industry standard.
-const (
-	maxMemoryPercent    = 5
-	maxBandwidthPercent = 10
-)
-
 // agentCommand returns the command for an agent that only forwards logs, and authenticates with a token.
 func agentCommand() command.Command {
 	return command.Command{
@@ -117,12 +110,23 @@ func agentInputs(files string, journal bool) (inputs []collector.Input, err erro
 	return inputs, nil
 }
 
-// setMemoryLimit sets the Go runtime's soft memory limit to maxMemoryPercent of the host's memory. resources.Self
-// returns a function that measures this process and its host.
+// setMemoryLimit keeps the agent within its share of the host's memory.
 func setMemoryLimit() {
-	if host, err := resources.Self()(); err == nil { // if the memory size is unknown, there is no limit
-		debug.SetMemoryLimit(int64(host.Memory / 100 * maxMemoryPercent))
+	// Otherwise the first scan would add to the pages that only start-up has touched.
+	resident.Shrink()
+	if memory := resources.MachineMemory(); memory > 0 {
+		debug.SetMemoryLimit(computeRuntimeLimit(memory))
 	}
+}
+
+// computeRuntimeLimit returns the Go runtime's part of the agent's share. The runtime does not count the resident
+// pages of the executable.
+func computeRuntimeLimit(hostMemory uint64) int64 {
+	const executableBytes = 24 << 20
+	// Below this limit the garbage collector would run all the time.
+	const minRuntimeBytes = 24 << 20
+	share := int64(hostMemory / 100 * resources.MaxMemoryPercent)
+	return max(share-executableBytes, min(share, minRuntimeBytes))
 }
 
 // defaultDataDir is where an enrolled agent keeps its key and its unsent data.

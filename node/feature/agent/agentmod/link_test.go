@@ -32,7 +32,12 @@ func TestAgentLimitsItselfToATwentiethOfTheMemory(t *testing.T) {
 	}
 	before := debug.SetMemoryLimit(-1)
 	setMemoryLimit()
-	if limit := uint64(debug.SetMemoryLimit(before)); limit > host.Memory/20 || limit < host.Memory/21 {
-		t.Errorf("a limit of %d bytes on a host with %d", limit, host.Memory)
+	if got, want := debug.SetMemoryLimit(before), computeRuntimeLimit(host.Memory); got != want {
+		t.Errorf("got a limit of %d bytes, want %d", got, want)
+	}
+	for hostMiB, want := range map[uint64]int64{400: 20, 500: 24, 1000: 26, 8000: 376} {
+		if got := computeRuntimeLimit(hostMiB<<20) >> 20; got != want {
+			t.Errorf("on a host with %d MiB: got %d MiB for the runtime, want %d", hostMiB, got, want)
+		}
 	}
 }

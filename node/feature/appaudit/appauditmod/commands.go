@@ -17,6 +17,7 @@ import (
 	"fengsui/cascade/proof/bag"
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/feature/appaudit"
 	"fengsui/node/feature/appaudit/trial"
@@ -320,8 +321,12 @@ func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte
 		return fmt.Errorf("%s failed verification: %w", terminal.Clean(file), err)
 	}
 	if *f.JSON {
-		return command.PrintJSON(e.Stdout, report)
+		return command.PrintJSON(e.Stdout, struct {
+			*bag.Report
+			CheckedWith string `json:"checked_with"`
+		}{report, crosscheck.Libraries})
 	}
+	e.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	rootOrigin := f.T("as given")
 	if root == nil {
 		rootOrigin = f.T("the package's own: compare it with the topmost site's")

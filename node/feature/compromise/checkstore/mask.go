@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"fengsui/internal/lazyregexp"
+	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/feature/compromise/filecheck"
 )
 
@@ -30,6 +31,21 @@ func maskResult(result filecheck.CheckResult, mask func(string) string) filechec
 			p.Account = mask(p.Account)
 			p.Command = mask(p.Command)
 			p.Decoded = mask(p.Decoded)
+			p.Files = slices.Clone(p.Files)
+			for k, file := range p.Files {
+				p.Files[k].Target = mask(file.Target)
+			}
+		}
+		h.Facts = slices.Clone(h.Facts)
+		for j, f := range h.Facts {
+			h.Facts[j].Detail = mask(f.Detail)
+			if f.Kind != fact.Digest {
+				h.Facts[j].Value = mask(f.Value)
+			}
+		}
+		h.Sources = slices.Clone(h.Sources)
+		for j, source := range h.Sources {
+			h.Sources[j].Origin = mask(source.Origin)
 		}
 		maskSentences(h, mask)
 	}
@@ -51,6 +67,11 @@ func maskSentences(h *filecheck.CheckedHost, mask func(string) string) {
 	h.Reasons = slices.Clone(h.Reasons)
 	for i := range h.Reasons {
 		maskWords(&h.Reasons[i].Text)
+		if found := h.Reasons[i].Finding; found != nil {
+			masked := *found
+			masked.Account = mask(found.Account)
+			h.Reasons[i].Finding = &masked
+		}
 	}
 	h.Answers = slices.Clone(h.Answers)
 	for i := range h.Answers {

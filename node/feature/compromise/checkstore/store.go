@@ -5,7 +5,7 @@
 // that a node of the site has produced. The checked files themselves are never kept.
 //
 // Kept checks are documents of the site's ledger: encrypted, audited, replicated to the site's nodes and backed up.
-// They do not go to other sites. A Store is safe for concurrent use.
+// They do not go to other sites, but the hosts that a [Lister] enters do. A Store is safe for concurrent use.
 package checkstore
 
 import (
@@ -31,7 +31,7 @@ const (
 	maxChecks      = 1000
 	MaxResultBytes = 2 << 20
 	maxTotalBytes  = 128 << 20
-	maxAttachments = 50 // hosts and incidents of one check
+	maxAttachments = maxListedHosts + 50 // hosts and incidents of one check
 
 	pieceBytes = 512 << 10 // fits into a document in Base64
 )
@@ -62,6 +62,10 @@ type KeptCheck struct {
 
 	Hosts     []AttachedHost `json:"hosts,omitempty"`
 	Incidents []string       `json:"incidents,omitempty"`
+
+	IsListing bool          `json:"listing,omitempty" doc:"its suspect hosts are still being entered in the list of hosts"`
+	Unlisted  int           `json:"unlisted,omitempty" doc:"suspect hosts that were not entered: beyond the first 200, or suppressed"`
+	MeantHost compromise.ID `json:"meant_host,omitempty" doc:"the host for which it was kept"`
 }
 
 // AttachedHost is a host to which a check is attached.
@@ -119,6 +123,7 @@ func (s *Store) NewToken(source CheckSource, result filecheck.CheckResult) ([]by
 	}
 	if len(result.Hosts) > 0 {
 		check.Certainty = result.Hosts[0].Certainty
+		check.IsListing = check.Certainty != ""
 	}
 	plain, err := json.Marshal(Unkept{Check: check, Packed: packed.Bytes()})
 	if err != nil {
@@ -210,6 +215,13 @@ func (s *Store) ReadResult(check *KeptCheck) (result filecheck.CheckResult, _ er
 	}
 	if err != nil {
 		return result, fmt.Errorf("read the check %s: %w", check.ID, err)
+	}
+	// Up to 0.5.0, a check was complete only as a whole.
+	for i := range result.Hosts {
+		if h := &result.Hosts[i]; h.Coverage == (filecheck.Text{}) {
+			h.Complete = result.Complete
+			result.HasGaps = !result.Complete
+		}
 	}
 	return result, nil
 }

@@ -1,4 +1,4 @@
-// Package collect gathers the evidence of the machine on which it runs: its logs, what starts by itself, its accounts,
+// Package collect gathers the evidence of a running machine or of a copy: its logs, what starts by itself, its accounts,
 // and its processes with their connections.
 //
 // It only reads, and starts no program. It opens no file of passwords or private keys, keeps no content of a script, and
@@ -16,10 +16,12 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"fengsui/analyze/specimen"
 	"fengsui/internal/strutil"
+	"fengsui/node/feature/compromise/collect/rootfs"
 	"fengsui/node/feature/compromise/evidencefile"
 	"fengsui/node/infra/privacy"
 )
@@ -56,9 +58,15 @@ type Config struct {
 type collector struct {
 	Config
 	ctx       context.Context
-	root      string // of the file system; tests set it
+	files     *rootfs.FS // takes the names that files have on the examined machine
+	isLive    bool       // the examined machine is the one on which this program runs
 	out       *evidencefile.Writer
 	knowledge *specimen.Knowledge
+
+	// These are set by FromCopy.
+	uacOutput  *rootfs.FS // nil unless UAC has made the copy
+	inPlace    *rootfs.FS // its logs are not copied, because the caller can read them
+	copyResult CopyResult
 
 	items  []evidencefile.Item
 	counts map[evidencefile.Kind]int
@@ -68,48 +76,96 @@ type collector struct {
 
 	digests       map[string]digests // by the path of a program
 	digestedBytes int64
+	analyses      map[string]*evidencefile.Analysis // by the path of a program
+	analyzedBytes int64
 	scriptCount   int
+	web           webState
 	copiedLogs    map[string]bool
 	copiedBytes   int64
 }
 
 // Collect writes the evidence file of this machine.
 func Collect(ctx context.Context, cfg Config, w io.Writer) error {
-	return collectFrom(ctx, cfg, "/", w)
+	return collectFrom(ctx, cfg, rootfs.Live(), true, w)
 }
 
-func collectFrom(ctx context.Context, cfg Config, root string, w io.Writer) error {
-	knowledge, err := specimen.CompileTraits()
+func collectFrom(ctx context.Context, cfg Config, files *rootfs.FS, isLive bool, w io.Writer) error {
+	c, err := newCollector(ctx, cfg, files, w)
 	if err != nil {
 		return err
+	}
+	c.isLive = isLive
+	return c.run()
+}
+
+// loadKnowledge serves all the copies of one check.
+var loadKnowledge = sync.OnceValues(func() (*specimen.Knowledge, error) { return specimen.CompileTraits() })
+
+func newCollector(ctx context.Context, cfg Config, files *rootfs.FS, w io.Writer) (*collector, error) {
+	knowledge, err := loadKnowledge()
+	if err != nil {
+		return nil, err
 	}
 	c := &collector{
 		Config:     cfg,
 		ctx:        ctx,
-		root:       root,
+		files:      files,
 		out:        evidencefile.NewWriter(w),
 		knowledge:  knowledge,
 		counts:     map[evidencefile.Kind]int{},
 		digests:    map[string]digests{},
+		analyses:   map[string]*evidencefile.Analysis{},
 		copiedLogs: map[string]bool{},
 	}
-	machine := c.describeMachine()
+	return c, nil
+}
+
+func (c *collector) run() error {
+	s := c.chooseSteps()
+	machine := s.describeMachine()
 	machine.Collected = time.Now().Truncate(time.Second)
-	machine.Addresses = listAddresses()
-	machine.Program = cfg.Version
+	if c.isLive {
+		machine.Addresses = listAddresses()
+	} else {
+		machine.IsCopy = true
+		machine.Collected, c.copyResult.HasZone = c.dateCopy(machine.Collected)
+	}
+	machine.Program = c.Version
 	// Processes come first, because they change fastest, and because they show where web servers keep their files.
-	for step, run := range []func(){c.addProcesses, c.addAutostart, c.addAccounts, c.analyzeWebRoots, c.copyLogs} {
-		if err := ctx.Err(); err != nil {
+	for step, run := range []func(){s.addProcesses, s.addAutostart, s.addAccounts, c.analyzeWebRoots, s.copyLogs} {
+		if err := c.ctx.Err(); err != nil {
 			return err
 		}
-		cfg.OnStep(Step(step))
-		run()
+		c.OnStep(Step(step))
+		if run != nil {
+			run()
+		}
+		c.finishStep(Step(step))
 	}
+	c.copyHistories()
+	c.copyWebLogs()
+	c.finishStep(Logs)
 	if c.unnamed > 0 {
 		reason := fmt.Errorf("%d further things could not be read", c.unnamed)
 		c.unread = append(c.unread, evidencefile.Unread{Name: "…", Reason: reason.Error()})
 	}
-	return errors.Join(ctx.Err(), c.out.Close(machine, c.items, c.unread))
+	return errors.Join(c.ctx.Err(), c.out.Close(machine, c.items, c.unread))
+}
+
+// steps holds the parts of a collection that depend on the system. A part that the machine has no source for is nil.
+type steps struct {
+	describeMachine                                   func() evidencefile.Machine
+	addProcesses, addAutostart, addAccounts, copyLogs func()
+}
+
+func (c *collector) chooseSteps() steps {
+	switch {
+	case c.isLive:
+		return c.liveSteps()
+	case c.files.IsWindows():
+		return c.windowsCopySteps()
+	}
+	return c.linuxSteps()
 }
 
 func listAddresses() (list []string) {
@@ -160,8 +216,10 @@ func (c *collector) noteUnread(name string, err error) bool {
 		err = pathErr.Err // name has the path
 	}
 	unread := evidencefile.Unread{Name: cleanText(name), Reason: err.Error()}
+	unread.IsHarmless = errors.Is(err, rootfs.ErrLoop) || errors.Is(err, rootfs.ErrNotRegular)
+	isSame := func(u evidencefile.Unread) bool { return u.Name == unread.Name && u.Reason == unread.Reason }
 	switch {
-	case slices.Contains(c.unread, unread):
+	case slices.ContainsFunc(c.unread, isSame), unread.IsHarmless && len(c.unread) >= maxSkipped:
 	case len(c.unread) < maxUnread:
 		c.unread = append(c.unread, unread)
 	default:

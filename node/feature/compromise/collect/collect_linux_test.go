@@ -11,6 +11,7 @@ import (
 	"syscall"
 	"testing"
 
+	"fengsui/node/feature/compromise/collect/rootfs"
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
@@ -24,7 +25,7 @@ func writeRoot(t *testing.T, files map[string]string) string {
 		path := filepath.Join(root, name)
 		err := os.MkdirAll(filepath.Dir(path), 0o700)
 		if target, isLink := strings.CutPrefix(content, "->"); err == nil && isLink {
-			err = os.Symlink(filepath.Join(root, target), path)
+			err = os.Symlink(target, path)
 		} else if err == nil {
 			err = os.WriteFile(path, []byte(content), 0o600)
 		}
@@ -45,7 +46,7 @@ type collected struct {
 func collectRoot(t *testing.T, root string) (c collected) {
 	t.Helper()
 	var packed bytes.Buffer
-	if err := collectFrom(t.Context(), Config{OnStep: func(Step) {}}, root, &packed); err != nil {
+	if err := collectFrom(t.Context(), Config{OnStep: func(Step) {}}, rootfs.NewLinux(rootfs.Folder(root), "."), false, &packed); err != nil {
 		t.Fatal(err)
 	}
 	archive, err := zip.NewReader(bytes.NewReader(packed.Bytes()), int64(packed.Len()))
@@ -114,6 +115,9 @@ func TestNoSecretIsCollected(t *testing.T) {
 		"/etc/shadow":                "root:" + secret + ":1::::::\n",
 		"/root/.ssh/id_ed25519":      secret,
 		"/root/.ssh/authorized_keys": "->/root/.ssh/id_ed25519",
+		"/root/.bash_history":        "su -\n" + secret + "\nmysql -uroot -p" + secret + "\n",
+		"/opt/app/db.yaml":           secret,
+		"/var/log/messages":          "->/opt/app/db.yaml",
 		"/var/log/auth.log.1":        "->/etc/shadow",
 		"/etc/crontab":               "0 2 * * * root mysqldump --password=" + secret + " app\n",
 		"/var/www/shell.php":         `<?php $db = "` + secret + `"; eval($_POST["c"]);`,
@@ -131,8 +135,8 @@ func TestNoSecretIsCollected(t *testing.T) {
 	if !slices.ContainsFunc(c.items, isShell) {
 		t.Errorf("the web shell is missing: %+v", c.items)
 	}
-	for _, name := range []string{"/root/.ssh/authorized_keys", "/var/log/auth.log.1", "/var/log/secure"} {
-		if !slices.Contains(c.manifest.Unread, evidencefile.Unread{Name: name, Reason: errNotRegular.Error()}) {
+	for _, name := range []string{"/root/.ssh/authorized_keys", "/var/log/auth.log.1", "/var/log/messages", "/var/log/secure"} {
+		if !slices.ContainsFunc(c.manifest.Unread, func(u evidencefile.Unread) bool { return u.Name == name }) {
 			t.Errorf("%s is not named as unread: %v", name, c.manifest.Unread)
 		}
 	}

@@ -10,12 +10,13 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 	"time"
 
+	"fengsui/internal/lazyregexp"
+	"fengsui/node/feature/compromise/collect/rootfs"
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
@@ -34,69 +35,107 @@ var (
 	maxCopiedBytes  int64 = 6 << 30
 )
 
-var errNotRegular = errors.New("it is not a regular file")
+var (
+	errSecretFile = errors.New("it leads to a file of passwords or keys, which is not opened")
+	errNoLog      = errors.New("it is a link to a file that is not named like a log, and is not opened")
+	logName       = lazyregexp.New(`(?i)logs?([^a-z]|$)|logfiles|(access|secure|messages|history)[^/]*$|\.evtx$`)
+	// secretFile matches the files of passwords and private keys.
+	secretFile = lazyregexp.New(`(?i)/(etc/(g?shadow-?|security/opasswd)|id_(rsa|dsa|ecdsa|ed25519)|ssh_host_\w+_key|` +
+		`\.(htpasswd|pgpass|netrc|my\.cnf)|system32/config/(sam|security)|ntds\.dit)$`)
+)
 
-// openRegular opens a regular file. It refuses a link, which an intruder may point at a file of passwords.
-func openRegular(path string) (*os.File, fs.FileInfo, error) {
-	info, err := os.Lstat(path)
+// openRegular opens a regular file. It refuses a file of passwords, at which an intruder may point a link or a setting.
+func (c *collector) openRegular(path string) (rootfs.File, fs.FileInfo, error) {
+	resolved, err := c.files.Resolve(path)
 	if err != nil {
 		return nil, nil, err
 	}
-	if !info.Mode().IsRegular() {
-		return nil, nil, errNotRegular
+	if secretFile.MatchString(c.files.ToSlashes(resolved)) {
+		return nil, nil, errSecretFile
 	}
-	file, err := openForReading(path)
-	return file, info, err
+	return c.files.OpenRegular(resolved)
 }
 
 // readSmallFile returns the content of a file, and when it was last changed. It notes a failure.
 func (c *collector) readSmallFile(path string) (content []byte, changed time.Time, ok bool) {
-	file, info, err := openRegular(path)
-	if c.noteUnread(c.nameOf(path), err) {
+	file, info, err := c.openRegular(path)
+	if c.noteUnread(path, err) {
 		return nil, changed, false
 	}
 	defer file.Close()
 	content, err = io.ReadAll(io.LimitReader(file, maxSmallFileBytes))
 	if err == nil && info.Size() > maxSmallFileBytes {
-		c.noteUnread(c.nameOf(path), fmt.Errorf("only its first %d MiB were read", maxSmallFileBytes>>20))
+		c.noteUnread(path, fmt.Errorf("only its first %d MiB were read", maxSmallFileBytes>>20))
 	}
-	return content, info.ModTime(), !c.noteUnread(c.nameOf(path), err)
+	return content, info.ModTime(), !c.noteUnread(path, err)
 }
 
-// nameOf returns the name that a file has on the machine.
-func (c *collector) nameOf(path string) string {
-	if c.root == "/" {
-		return path
+// locateProgram returns the absolute name of a file that a command names, or "" if the name is relative.
+func (c *collector) locateProgram(name string) string {
+	if c.files.IsWindows() {
+		name = c.expandWindowsName(name)
 	}
-	return strings.TrimPrefix(path, c.root)
+	if !c.files.IsAbs(name) {
+		return ""
+	}
+	return name
 }
 
-// walkFiles calls visit for the regular files at or below a path. It follows no link below that path.
+// walkFiles calls visit for the regular files at or below a path, and for the links to such files. It follows no link to a
+// folder below that path.
 func (c *collector) walkFiles(root string, visit func(path string)) {
-	if info, err := os.Stat(root); err == nil && info.IsDir() {
-		root += string(filepath.Separator) // WalkDir then follows it if it is a link
+	switch info, err := c.files.Stat(root); {
+	case c.noteUnread(root, err):
+	case info.IsDir():
+		c.walkFolder(root, visit)
+	case info.Mode().IsRegular():
+		visit(root)
 	}
-	// WalkDir fails only with the context, which the caller checks.
-	_ = filepath.WalkDir(root, func(path string, entry fs.DirEntry, err error) error {
-		if !c.noteUnread(c.nameOf(filepath.Clean(path)), err) && entry.Type().IsRegular() {
+}
+
+func (c *collector) walkFolder(folder string, visit func(path string)) {
+	entries, err := c.files.ReadDir(folder)
+	c.noteUnread(folder, err)
+	for _, entry := range entries {
+		path := c.files.Join(folder, entry.Name())
+		switch {
+		case c.ctx.Err() != nil:
+			return
+		case entry.IsDir():
+			c.walkFolder(path, visit)
+		case entry.Type().IsRegular():
 			visit(path)
+		default:
+			c.visitLink(path, visit)
 		}
-		return c.ctx.Err()
-	})
+	}
+}
+
+// visitLink visits a link to a regular file. It names a link that leads nowhere, and a device.
+func (c *collector) visitLink(path string, visit func(path string)) {
+	switch info, err := c.files.Stat(path); {
+	case isAbsent(err):
+		c.noteSkipped("", path, err)
+	case c.noteUnread(path, err), info.IsDir():
+	case info.Mode().IsRegular():
+		visit(path)
+	default:
+		c.noteSkipped("", path, rootfs.ErrNotRegular)
+	}
 }
 
 // listFolder returns the paths in a folder whose names match one of the patterns. Unlike filepath.Glob, it notes a
 // folder that cannot be read.
 func (c *collector) listFolder(folder string, patterns ...string) (paths []string) {
-	entries, err := os.ReadDir(folder)
-	c.noteUnread(c.nameOf(folder), err)
+	entries, err := c.files.ReadDir(folder)
+	c.noteUnread(folder, err)
 	for _, entry := range entries {
 		matches := func(pattern string) bool {
 			isMatch, _ := filepath.Match(pattern, strings.ToLower(entry.Name())) // the patterns are ours
 			return isMatch
 		}
 		if slices.ContainsFunc(patterns, matches) {
-			paths = append(paths, filepath.Join(folder, entry.Name()))
+			paths = append(paths, c.files.Join(folder, entry.Name()))
 		}
 	}
 	return paths
@@ -133,24 +172,23 @@ func (c *collector) digestProgram(program string) digests {
 }
 
 func (c *collector) digestFile(path string) digests {
-	info, err := os.Stat(path)
-	if err != nil || !info.Mode().IsRegular() || info.Size() > min(maxProgramBytes, maxDigestedBytes-c.digestedBytes) {
-		return digests{}
-	}
-	file, err := openForReading(path)
+	file, info, err := c.openRegular(path)
 	if err != nil {
 		return digests{}
 	}
 	defer file.Close()
+	if info.Size() > min(maxProgramBytes, maxDigestedBytes-c.digestedBytes) {
+		return digests{}
+	}
 	c.digestedBytes += info.Size()
 	return computeDigests(io.LimitReader(file, info.Size()))
 }
 
 // sortNewestFirst orders files so that the limits cost the oldest.
-func sortNewestFirst(paths []string) []string {
+func (c *collector) sortNewestFirst(paths []string) []string {
 	changed := map[string]time.Time{}
 	for _, path := range paths {
-		if info, err := os.Lstat(path); err == nil {
+		if info, err := c.files.Stat(path); err == nil {
 			changed[path] = info.ModTime()
 		}
 	}
@@ -160,7 +198,7 @@ func sortNewestFirst(paths []string) []string {
 
 // memberName returns the name in the evidence of a log's copy.
 func (c *collector) memberName(path string) string {
-	name := strings.Replace(filepath.ToSlash(c.nameOf(path)), ":", "", 1)
+	name := strings.Replace(c.files.ToSlashes(path), ":", "", 1)
 	return "logs/" + strings.TrimLeft(cleanText(name), "/")
 }
 
@@ -169,20 +207,28 @@ func (c *collector) copyLog(path string) error {
 	if c.copiedLogs[path] || c.ctx.Err() != nil {
 		return nil
 	}
-	file, info, err := openRegular(path)
+	file, info, err := c.openRegular(path)
 	if err != nil {
 		return err
 	}
 	defer file.Close()
+	// The name without links keeps a log from being read twice.
+	resolved, err := c.resolveLog(path)
+	if err != nil || c.copiedLogs[resolved] || info.Size() == 0 {
+		return err
+	}
+	if c.files == c.inPlace {
+		return c.leaveInPlace(resolved)
+	}
 	content := io.NewSectionReader(file, 0, info.Size())
 	if info.Size() > maxTextLogBytes && !isBinaryLog(path) {
-		c.noteUnread(c.nameOf(path), fmt.Errorf("only its last %d MiB were read", maxTextLogBytes>>20))
+		c.noteUnread(path, fmt.Errorf("only its last %d MiB were read", maxTextLogBytes>>20))
 		content = cutToLastLines(file, info.Size())
 	}
 	if content.Size() == 0 {
 		return nil
 	}
-	if err := c.reserveSpace(path, content.Size()); err != nil {
+	if err := c.reserveSpace(resolved, content.Size()); err != nil {
 		return err
 	}
 	return c.out.Add(c.memberName(path), info.ModTime(), func(w io.Writer) error {
@@ -191,9 +237,18 @@ func (c *collector) copyLog(path string) error {
 	})
 }
 
+// resolveLog returns the name of a log without links. It refuses a link to settings or keys, which the evidence would carry off.
+func (c *collector) resolveLog(path string) (string, error) {
+	resolved, err := c.files.Resolve(path)
+	if err == nil && c.files.Base(resolved) != c.files.Base(path) && !logName.MatchString(c.files.ToSlashes(resolved)) {
+		return "", errNoLog
+	}
+	return resolved, err
+}
+
 // reserveSpace counts a log against the limits of the evidence.
 func (c *collector) reserveSpace(path string, size int64) error {
-	if len(c.copiedLogs) == maxLogFiles || size > maxCopiedBytes-c.copiedBytes {
+	if len(c.copiedLogs)-len(c.copyResult.Logs) >= maxLogFiles || size > maxCopiedBytes-c.copiedBytes {
 		return fmt.Errorf("it was left out, because the evidence holds at most %d logs and %d MiB", maxLogFiles,
 			maxCopiedBytes>>20)
 	}
@@ -216,7 +271,7 @@ func cutToLastLines(file io.ReaderAt, size int64) *io.SectionReader {
 }
 
 func (c *collector) copyLogFiles(paths []string) {
-	for _, path := range sortNewestFirst(paths) {
-		c.noteUnread(c.nameOf(path), c.copyLog(path))
+	for _, path := range c.sortNewestFirst(paths) {
+		c.noteUnread(path, c.copyLog(path))
 	}
 }

@@ -6,8 +6,6 @@ import (
 	"io/fs"
 	"net/netip"
 	"os"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +14,7 @@ import (
 
 	"github.com/prometheus/procfs"
 
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
@@ -26,48 +25,30 @@ const (
 	tcpListening   = 10
 )
 
-// openForReading leaves the file's time of access alone where it may, and never waits for a pipe.
-func openForReading(path string) (*os.File, error) {
-	file, err := os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK|syscall.O_NOATIME, 0)
-	if errors.Is(err, syscall.EPERM) { // only the owner and root may use O_NOATIME
-		return os.OpenFile(path, os.O_RDONLY|syscall.O_NONBLOCK, 0)
-	}
-	return file, err
-}
-
 func isAbsent(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, syscall.ENOTDIR) || errors.Is(err, syscall.ESRCH)
 }
 
-// inRoot returns the path under which a file of the machine is opened.
-func (c *collector) inRoot(name string) string { return filepath.Join(c.root, name) }
-
-// locateProgram returns the path of a file that a command names, or "" if the name is relative.
-func (c *collector) locateProgram(name string) string {
-	if !filepath.IsAbs(name) {
-		return ""
-	}
-	return c.inRoot(name)
+func (c *collector) liveSteps() steps {
+	s := c.linuxSteps()
+	s.describeMachine = c.describeMachine
+	s.addProcesses = c.addProcesses
+	return s
 }
 
-var prettyName = regexp.MustCompile(`(?m)^PRETTY_NAME="?([^"\n]*)`)
-
 func (c *collector) describeMachine() evidencefile.Machine {
-	machine := evidencefile.Machine{System: evidencefile.Linux, Release: "Linux", IsAdmin: os.Geteuid() == 0}
+	machine := c.describeLinux()
 	host, err := os.Hostname()
 	c.noteUnread("hostname", err)
 	machine.Host = host
+	machine.IsAdmin = os.Geteuid() == 0
 	machine.Account = nameOfUser(c.listUsers(), strconv.Itoa(os.Geteuid()))
-	release, _ := os.ReadFile(c.inRoot("/etc/os-release")) // an old system has none
-	if match := prettyName.FindSubmatch(release); match != nil {
-		machine.Release = cleanText(string(match[1]))
-	}
 	return machine
 }
 
 // addProcesses adds the running processes other than this one, and their TCP sockets.
 func (c *collector) addProcesses() {
-	proc, err := procfs.NewFS(c.inRoot("/proc"))
+	proc, err := procfs.NewFS("/proc")
 	if c.noteUnread("/proc", err) {
 		return
 	}
@@ -138,12 +119,12 @@ func (c *collector) describeProcess(p procfs.Proc, booted time.Time, users []use
 	}
 	// The link also leads to a program that has been deleted, or that lies in a container.
 	if _, isKnown := c.digests[item.Program]; !isKnown && item.Program != "" {
-		c.digests[item.Program] = c.digestFile(c.inRoot(fmt.Sprintf("/proc/%d/exe", p.PID)))
+		c.digests[item.Program] = c.digestFile(fmt.Sprintf("/proc/%d/exe", p.PID))
 	}
 	return item, true
 }
 
-var plainArgument = regexp.MustCompile(`^[\w@%+=:,./-]+$`)
+var plainArgument = lazyregexp.New(`^[\w@%+=:,./-]+$`)
 
 // joinArguments returns a command line that a shell would split into the arguments again.
 func joinArguments(arguments []string) string {

@@ -5,55 +5,31 @@ import (
 	"fmt"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 	"unsafe"
 
 	"golang.org/x/sys/windows"
-	"golang.org/x/sys/windows/registry"
 
-	"fengsui/internal/strutil"
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
 // A library is loaded only from the system's folder, never from the one in which the program lies.
 var getExtendedTCPTable = windows.NewLazySystemDLL("iphlpapi.dll").NewProc("GetExtendedTcpTable")
 
-func openForReading(path string) (*os.File, error) { return os.Open(path) }
+func (c *collector) liveSteps() steps {
+	return steps{
+		describeMachine: c.describeMachine,
+		addProcesses:    c.addProcesses,
+		addAutostart:    c.addAutostart,
+		addAccounts:     c.addAccounts,
+		copyLogs:        c.copyLogs,
+	}
+}
 
 func isAbsent(err error) bool {
 	return errors.Is(err, fs.ErrNotExist) || errors.Is(err, windows.ERROR_DIRECTORY)
-}
-
-// expandVariables replaces names such as %SystemRoot%.
-func expandVariables(text string) string {
-	if expanded, err := registry.ExpandString(text); err == nil {
-		return expanded
-	}
-	return text
-}
-
-// locateProgram returns the path of a file that a command names. It returns "" for a file on another machine, because
-// opening that would send this account's credentials there.
-func (*collector) locateProgram(name string) string {
-	const kernelRoot = `\SystemRoot\`
-	path := strings.TrimPrefix(name, `\??\`)
-	switch {
-	case strutil.HasPrefixFold(path, kernelRoot):
-		path = `%SystemRoot%\` + path[len(kernelRoot):]
-	case strutil.HasPrefixFold(path, `System32\`):
-		path = `%SystemRoot%\` + path
-	}
-	path = expandVariables(path)
-	drive := filepath.VolumeName(path)
-	root, err := windows.UTF16PtrFromString(drive + `\`)
-	if err != nil || len(drive) != len("C:") || !filepath.IsAbs(path) || windows.GetDriveType(root) == windows.DRIVE_REMOTE {
-		return ""
-	}
-	return path
 }
 
 func (c *collector) describeMachine() evidencefile.Machine {

@@ -1,100 +1,107 @@
 package collect
 
 import (
+	"archive/zip"
 	"bytes"
 	"fmt"
-	"path/filepath"
-	"regexp"
+	"io"
 	"slices"
 	"strings"
+	"time"
 
-	"fengsui/analyze/evidence"
-	"fengsui/analyze/specimen"
 	"fengsui/federation/task"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
-const maxScripts = 200_000
-
-var (
-	// webScript matches the files that web servers run. Apache also runs one such as shell.php.jpg.
-	webScript = regexp.MustCompile(`(?i)\.(php\d?|phtml?|pht|jsp[xf]?|aspx?|as[ahm]x|asa|cer|cshtml)$|\.php\.\w+$`)
-	// tomcatBase matches the option with which Tomcat is started.
-	tomcatBase = regexp.MustCompile(`-Dcatalina\.base=(?:"([^"]+)"|(\S+))`)
+const (
+	maxScripts = 200_000
+	// maxUnpackedScriptBytes limits the scripts that are read from one web archive.
+	maxUnpackedScriptBytes = 256 << 20
 )
 
-// analyzeWebRoots runs the analysis of files over the scripts of the machine's websites.
-func (c *collector) analyzeWebRoots() {
-	roots := slices.Concat(c.WebRoots, c.listWebRoots())
-	for _, base := range c.listTomcatBases() {
-		roots = append(roots, filepath.Join(base, "webapps"))
-	}
-	isAnalyzed := map[string]bool{}
-	for _, root := range roots {
-		// The real path keeps a folder from being analyzed under two names.
-		resolved, err := filepath.EvalSymlinks(root)
-		if c.noteUnread(c.nameOf(root), err) || filepath.Dir(resolved) == resolved {
-			continue
-		}
-		c.walkFiles(resolved, func(path string) {
-			if webScript.MatchString(path) && !isAnalyzed[path] && c.scriptCount <= maxScripts {
-				isAnalyzed[path] = true
-				c.analyzeScript(path)
-			}
-		})
-	}
-}
+// webScript matches the files that web servers run. Apache also runs one such as shell.php.jpg, and IIS 6 shell.asp;.jpg.
+var webScript = lazyregexp.New(`(?i)\.(php\d?|phtml?|pht|inc|jsp[xf]?|aspx?|as[achm]x|asa|cer|cdx|cshtml)$|\.php\.\w+$|\.asp;`)
 
-// listTomcatBases returns the folders of the running Tomcat servers.
-func (c *collector) listTomcatBases() (folders []string) {
-	for _, item := range c.items {
-		if match := tomcatBase.FindStringSubmatch(item.Command); match != nil {
-			if folder := c.locateProgram(match[1] + match[2]); folder != "" && !slices.Contains(folders, folder) {
-				folders = append(folders, folder)
-			}
-		}
-	}
-	return folders
-}
-
-// listWebLogs returns the access logs in the folders, and those of Tomcat.
-func (c *collector) listWebLogs(folders []string) (paths []string) {
-	for _, base := range c.listTomcatBases() {
-		folders = append(folders, filepath.Join(base, "logs"))
-	}
-	for _, folder := range folders {
-		paths = append(paths, c.listFolder(folder, "*access*")...)
-	}
-	return slices.DeleteFunc(paths, func(path string) bool { return strings.HasSuffix(path, ".conf") })
-}
-
-// analyzeScript adds a finding if a script is suspicious or malicious.
-func (c *collector) analyzeScript(path string) {
+// countScript reports whether a further script may be analyzed.
+func (c *collector) countScript(path string) bool {
 	c.scriptCount++
-	if c.scriptCount > maxScripts {
-		c.noteUnread(c.nameOf(path), fmt.Errorf("only the first %d files were read", maxScripts))
+	if c.scriptCount == maxScripts+1 {
+		c.noteUnread(path, fmt.Errorf("only the first %d files were read", maxScripts))
+	}
+	return c.scriptCount <= maxScripts
+}
+
+// analyzeScript adds an item as a finding if its program is a suspicious or malicious script.
+func (c *collector) analyzeScript(item evidencefile.Item) {
+	if !c.countScript(item.Program) {
 		return
 	}
-	content, changed, ok := c.readSmallFile(path)
-	if !ok {
-		return
+	if content, changed, ok := c.readSmallFile(item.Program); ok {
+		c.addScriptFinding(item, content, changed)
 	}
-	var report specimen.Report
+}
+
+func (c *collector) addScriptFinding(item evidencefile.Item, content []byte, changed time.Time) {
+	name := c.files.Base(item.Program)
 	err := task.Catch(func() error { // the file may be made to break a parser
-		report = c.knowledge.Analyze(filepath.Base(path), content)
+		item.Analysis = summarizeReport(c.knowledge.Analyze(name, content))
 		return nil
 	})
-	if c.noteUnread(c.nameOf(path), err) || report.Verdict != specimen.Malicious && report.Verdict != specimen.Suspicious {
+	if c.noteUnread(item.Program, err) || item.Analysis == nil {
 		return
 	}
-	reason := report.MainReason()
-	item := evidencefile.Item{Kind: evidencefile.Finding, Program: c.nameOf(path), Time: changed}
-	item.Analysis = &evidencefile.Analysis{
-		IsMalicious: report.Verdict == specimen.Malicious,
-		Trait:       reason.Trait,
-		Reason:      evidence.Text{ZH: reason.ZH, EN: reason.EN},
-		Technique:   reason.Technique,
-	}
+	item.Kind = evidencefile.Finding
+	item.Time = changed
 	computeDigests(bytes.NewReader(content)).copyTo(&item)
-	c.addItem(item)
+	// The root of a process shows files that may already have been found in a layer or a volume.
+	isSame := func(found evidencefile.Item) bool {
+		return found.SHA256 == item.SHA256 && found.Kind == item.Kind && found.Time.Equal(changed) && c.files.Base(found.Program) == name
+	}
+	if !strings.HasPrefix(item.Program, "/proc/") || !slices.ContainsFunc(c.items, isSame) {
+		c.addItem(item)
+	}
+}
+
+// analyzeWebArchive analyzes the scripts in a WAR file, which a Java server can run without unpacking it.
+func (c *collector) analyzeWebArchive(war evidencefile.Item) error {
+	file, info, err := c.openRegular(war.Program)
+	if err != nil {
+		return err
+	}
+	defer file.Close()
+	archive, err := zip.NewReader(file, info.Size())
+	if err != nil {
+		c.noteSkipped(evidencefile.SourceWebsite, war.Program, err) // no server can run it either
+		return nil
+	}
+	unpackedBytes := 0
+	for _, member := range archive.File {
+		if !webScript.MatchString(member.Name) || c.ctx.Err() != nil || !c.countScript(war.Program) {
+			continue
+		}
+		item := war
+		item.Program += "!/" + member.Name
+		content, err := readArchivedScript(member)
+		c.noteUnread(item.Program, err)
+		c.addScriptFinding(item, content, info.ModTime())
+		unpackedBytes += len(content)
+		if unpackedBytes > maxUnpackedScriptBytes {
+			return fmt.Errorf("only its first %d MiB were read", maxUnpackedScriptBytes>>20)
+		}
+	}
+	return nil
+}
+
+func readArchivedScript(member *zip.File) ([]byte, error) {
+	file, err := member.Open()
+	if err != nil {
+		return nil, err
+	}
+	defer file.Close()
+	content, err := io.ReadAll(io.LimitReader(file, maxSmallFileBytes))
+	if err == nil && member.UncompressedSize64 > maxSmallFileBytes {
+		err = fmt.Errorf("only its first %d MiB were read", maxSmallFileBytes>>20)
+	}
+	return content, err
 }

@@ -1,6 +1,7 @@
 package compromisemod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -146,7 +147,7 @@ func (p printer) checkedMachine(m *filecheck.CheckedMachine) string {
 	for _, group := range m.Inventory {
 		counts = append(counts, fmt.Sprintf("%s %d", p.text(group.Title), group.Count))
 	}
-	heading := p.Sprintf("State of %s on %s; --report and --json list it", m.Host, filecheck.FormatTime(m.Collected))
+	heading := p.Sprintf("State of %s on %s; --report and --json list it", cmp.Or(m.Host, m.File), filecheck.FormatTime(m.Collected))
 	return fmt.Sprintf("\n%s\n  %s\n  %s · %s\n", heading, strings.Join(counts, " · "), m.File, p.text(m.Integrity))
 }
 
@@ -213,7 +214,11 @@ func (p printer) checkedHost(h *filecheck.CheckedHost) string {
 	for _, missing := range h.Missing {
 		fmt.Fprintf(&b, "  %s  %s\n", p.text(compromise.Text{ZH: "缺少", EN: "missing"}), p.text(missing))
 	}
+	for _, line := range h.FormatCoverage(p.text) {
+		fmt.Fprintf(&b, "  %s\n", line)
+	}
+	b.WriteString(p.facts(h.Facts, nil /* searched */, h.FactsPartial))
 	b.WriteString(p.processTree(h.Processes))
-	b.WriteString(p.nextSteps(h.Next))
+	b.WriteString(p.nextSteps(h.Next, "" /* site */))
 	return b.String()
 }

@@ -17,9 +17,10 @@ import (
 func commands() []command.Command {
 	// 225 is the position of these commands in the help text.
 	own := command.WithOrder(225, listCommand(), showCommand(), actCommand(), retractCommand(), summaryCommand(),
+		campaignsCommand(), blockCampaignCommand(), escalateCampaignCommand(),
 		attackersCommand(), accountsCommand(), checkCommand(), checkChildCommand(), keepCommand(), checksCommand(),
 		attachCommand(), discardCommand(), programCommand())
-	return append(own, command.WithOrder(251, closeIncidentCommand())...)
+	return slices.Concat(own, command.WithOrder(251, closeIncidentCommand()), command.WithOrder(101, rangesCommand()))
 }
 
 func listCommand() command.Command {
@@ -112,7 +113,7 @@ func showCommand() command.Command {
 		"show a host's verdict, story and next steps", help, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
 				story, err := HostStory.Call(ctx, c, HostInput{ID: f.Args[0]})
-				return command.Present(f, story, err, newPrinter(f).hostStory)
+				return command.Present(f, story, err, newPrinter(f).withSiteNames(ctx, c).hostStory)
 			}
 		})
 }
@@ -174,8 +175,8 @@ Its later logs count again: keep it out with the key allow of its input. --undo 
 }
 
 func summaryCommand() command.Command {
-	const help = `Counts this site and each subtree below it, with the median time to containment. A campaign is the same malware or
-controller at several sites.
+	const help = `Counts this site and each subtree below it, with the median time to containment. A campaign is one intrusion
+at several sites.
 
     fengsui compromised summary`
 	return command.ForNode("compromised summary", "[--site SITE] [--json]", 0, 0,
@@ -183,7 +184,7 @@ controller at several sites.
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {
 				summary, err := Summary.Call(ctx, c, ScopeInput{Scope: triage.Scope(*site)})
-				return command.Present(f, summary, err, newPrinter(f).summary)
+				return command.Present(f, summary, err, newPrinter(f).withSiteNames(ctx, c).summary)
 			}
 		})
 }

@@ -22,6 +22,10 @@ func (m *Module) findVerdict(g *triage.Group) (cases.HostVerdict, error) {
 	return cases.HostVerdict{
 		Compromised: host.Certainty == compromise.Compromised,
 		FindWayIn:   func(ctx context.Context) (string, error) { return m.findWayIn(ctx, host.ID) },
+		FindTraces: func() (string, error) {
+			traces, err := m.summarizeFacts(host)
+			return traces[host.ID].ZH, err
+		},
 	}, nil
 }
 

@@ -8,12 +8,16 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
+	"fengsui/capture/event"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/checkstore"
 	"fengsui/node/feature/compromise/filecheck"
+	"fengsui/node/infra/background"
+	"fengsui/node/siem/masking"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
 )
@@ -73,7 +77,7 @@ var KeepCheck = api.Endpoint[api.Body[KeepRequest], checkstore.KeptCheck]{
 	ID:      "keep-check",
 	Need:    user.RightTriage,
 	BodyMax: 2 * checkstore.MaxResultBytes,
-	Summary: "Keep the result of a log check, and attach it to a host or an incident",
+	Summary: "Keep the result of a log check, list its suspect hosts, and attach it to a host or an incident",
 }
 
 // KeptChecks lists the kept checks, without their results.
@@ -200,10 +204,22 @@ func (m *Module) keepCheck(ctx context.Context, in *api.Body[KeepRequest]) (chec
 	if err != nil {
 		return checkstore.KeptCheck{}, err
 	}
+	unkept.Check.MeantHost = target.Host.ID
 	if err := m.checks.Keep(ctx, unkept); err != nil {
 		return checkstore.KeptCheck{}, err
 	}
-	return m.attachCheck(ctx, unkept.Check.ID, target)
+	if check, err := m.attachCheck(ctx, unkept.Check.ID, target); err != nil {
+		return check, err
+	}
+	return m.checks.WaitListed(ctx, unkept.Check.ID)
+}
+
+func (m *Module) newListingJob() background.Job {
+	lister := &checkstore.Lister{Store: m.checks, Site: m.Site, Hosts: m.Service, Raise: m.Alerts.Raise}
+	lister.MaskField = func(field event.Name, value string) string {
+		return masking.MaskField(m.masking.Answers(), field, value)
+	}
+	return background.Job{Name: "list the hosts of kept checks", Pass: background.Every(time.Second, lister.ListSuspects)}
 }
 
 func (m *Module) openCheck(ctx context.Context, in *CheckInput) (OpenedCheck, error) {

@@ -29,6 +29,7 @@ func keepCommand() command.Command {
 	const usage = "FILE [--host HOST] [--incident NUMBER] [--year YEAR] [--zone ZONE] [--json]"
 	const help = `The node checks one file or archive of up to 8 GiB like "compromised check". It keeps the result,
 with passwords and personal data masked, but not the file. --host and --incident attach the result.
+A host that the check finds suspect or worse enters the list of hosts.
 
     fengsui compromised keep pc-17-logs.zip --host 10.106.8.17`
 	return command.ForNode("compromised keep", usage, 1, 1, "check a machine's logs at the node, and keep the result", help,

@@ -2,6 +2,7 @@
 package compromisemod
 
 import (
+	"context"
 	"net/netip"
 	"time"
 
@@ -10,7 +11,10 @@ import (
 	"fengsui/node/feature/assets/assetsmod"
 	"fengsui/node/feature/compromise"
 	"fengsui/node/feature/compromise/checkstore"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/lead"
 	"fengsui/node/feature/threatintel/threatintelmod"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/blocking/blockingmod"
@@ -18,7 +22,9 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
+	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/siteranges"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -33,6 +39,7 @@ type Module struct {
 	*module.Host
 	tree      *tree.Tree
 	masking   *maskingmod.Module
+	search    *searchmod.Module
 	records   *recordsmod.Module
 	enrich    *enrichmod.Module
 	blocks    *blockingmod.Module
@@ -44,10 +51,20 @@ type Module struct {
 	intel     *threatintelmod.Module
 	policy    *policymod.Module
 
+	Hooks   Hooks
 	Service *compromise.Service
+	Leads   *lead.Store
+	Ranges  *siteranges.Service
+
+	addedJobs []background.Job
 
 	running runningCheck
 	checks  *checkstore.Store
+}
+
+// Hooks holds the dependencies that later modules provide.
+type Hooks struct {
+	FindPrevalence func(fact.Key) (fact.Prevalence, bool) // set by package retrohuntmod
 }
 
 // New returns the module, not yet open.
@@ -55,10 +72,11 @@ func New(
 	siteTree *tree.Tree, masking *maskingmod.Module, records *recordsmod.Module, enrich *enrichmod.Module,
 	blocks *blockingmod.Module, dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 	assets *assetsmod.Module, detection *detectionmod.Module, intel *threatintelmod.Module, policy *policymod.Module,
+	search *searchmod.Module,
 ) *Module {
 	m := &Module{
 		tree: siteTree, masking: masking, records: records, enrich: enrich, blocks: blocks, dispatch: dispatch,
-		triage: triage, cases: cases, assets: assets, detection: detection, intel: intel, policy: policy,
+		triage: triage, cases: cases, assets: assets, detection: detection, intel: intel, policy: policy, search: search,
 	}
 	blocks.Hooks.OnOrderChange = m.noteInIncident
 	cases.Hooks.IdentifyHosts = m.IdentifyHosts
@@ -71,12 +89,16 @@ func New(
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "compromised hosts", Routes: m.routes, Commands: commands, Open: m.open}
+	return module.Spec{Name: "compromised hosts", Routes: m.routes, Commands: commands, Open: m.open, Hooks: &m.Hooks}
 }
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	m.triage.Decisions.SetStandingTopic(compromise.DecisionTopic)
+	leadJobs, err := m.openLeads()
+	if err != nil {
+		return err
+	}
 	svc, err := compromise.New(compromise.Config{
 		Site:         m.Site,
 		Tree:         &m.Lineage, // the current hierarchy of sites
@@ -96,11 +118,16 @@ func (m *Module) open(h *module.Host) error {
 		Directories:  m.listDirectories,
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
+		ReadTrace:    m.newStoredEvents().ReadTrace,
 		CanLocate:    m.enrich.Places != nil,
 		Sites:        m.listSites,
 		Isolations:   m.blocks.Service.Isolations,
+		FindOwner:    m.FindOwner,
+		FindSiteName: m.findSiteName,
 		ReadBlocks:   m.readBlocks,
 
+		FindPrevalence:    m.Hooks.FindPrevalence,
+		ListLeads:         m.Leads.List,
 		ListHostOrders:    m.listHostOrders,
 		MayShareHostNames: m.mayShareHostNames,
 	})
@@ -114,11 +141,13 @@ func (m *Module) open(h *module.Host) error {
 		func() uint64 { return uint64(svc.RecordCount()) })
 	m.Counter("fengsui_compromise_refused_total",
 		"Findings about hosts beyond the site's or their sender's limit, and invalid records from sites below.", svc.Refused)
+	m.AddJobs(append(leadJobs, m.newTicketJob())...)
+	m.AddJobs(m.newListingJob())
 	m.Lifecycle.Add(lifecycle.Service{
 		Name:   "compromised hosts",
 		Order:  232,
 		Budget: 3 * time.Second,
-		Run:    svc.Run,
+		Run:    func(ctx context.Context) error { return svc.Run(ctx, m.addedJobs...) },
 		Why:    "it reads the ledger, and hands messages to notification",
 	})
 	return nil

@@ -6,8 +6,12 @@ import (
 	"net/netip"
 	"time"
 
+	"fengsui/capture/event"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/storedevents"
+	"fengsui/node/siem/masking"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/duty"
@@ -23,6 +27,16 @@ func openStorage(store *lwwstore.Store) compromise.Storage {
 			lwwstore.Options{Name: "compromised-hosts-derived", MaxKeysPerOrigin: compromise.MaxStoredKeys}),
 		Progress: lwwstore.NewCollection[time.Time](store,
 			lwwstore.Options{Name: "compromised-hosts-progress", MaxKeysPerOrigin: 1}),
+	}
+}
+
+func (m *Module) newStoredEvents() *storedevents.Reader {
+	return &storedevents.Reader{
+		Search:    m.search.QueryAsSystem,
+		MaskEvent: func(e api.Event) api.Event { return m.masking.Answers().MaskMap(m.search.Unseal(e, m.masking.Seals)) },
+		MaskText:  func(text string) string { return masking.MaskField(m.masking.Answers(), event.Message, text) },
+		Hosts:     m.assets.Hosts,
+		IsInside:  m.enrich.BelongsToSite,
 	}
 }
 

@@ -1,13 +1,16 @@
 package compromisemod
 
 import (
-	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 	"time"
 
 	"fengsui/analyze/evidence"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking/blockingmod"
 )
@@ -16,6 +19,7 @@ import (
 type printer struct {
 	*command.Flags
 	isChinese bool
+	sites     SiteNames
 }
 
 func newPrinter(f *command.Flags) printer { return printer{Flags: f, isChinese: f.Env.Lang() == "zh"} }
@@ -61,6 +65,28 @@ func (p printer) answers(answers []compromise.Answer) string {
 	return b.String()
 }
 
+func (p printer) facts(facts []fact.Fact, searched []fact.SearchedFact, isPartial bool) string {
+	if len(facts) == 0 {
+		return ""
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "\n%s\n", p.text(compromise.Text{ZH: "入侵痕迹", EN: "Facts"}))
+	for _, f := range facts {
+		fmt.Fprintf(&b, "  %s  %s", command.FormatTime(f.Time), p.text(compromise.Text(f.Describe())))
+		if f.Event.Log != "" {
+			fmt.Fprintf(&b, "  [%s]", command.OneLine(f.Event.Log))
+		}
+		b.WriteString("\n")
+		if i := slices.IndexFunc(searched, func(s fact.SearchedFact) bool { return s.Key == f.Key }); i >= 0 {
+			b.WriteString(FormatPrevalence(p.Flags, p.sites, searched[i].Prevalence, "      "))
+		}
+	}
+	if isPartial {
+		fmt.Fprintf(&b, "  %s\n", p.text(compromise.Text{ZH: "痕迹较多，仅保留了一部分", EN: "there are more facts than are kept"}))
+	}
+	return b.String()
+}
+
 // maxPrintedCommand limits the characters of a command in a process tree. --json has all of it.
 const maxPrintedCommand = 300
 
@@ -77,6 +103,17 @@ func (p printer) processTree(processes []compromise.StoryProcess) string {
 		if process.Decoded != "" {
 			fmt.Fprintf(&b, "%s  = %.*s\n", indent, maxPrintedCommand, command.OneLine(process.Decoded))
 		}
+		writeActions := func(verb compromise.Text, actions ...trace.Action) {
+			for _, action := range actions {
+				line := command.FormatTime(action.Time) + "  " + p.text(verb) + " " + command.OneLine(action.Target)
+				fmt.Fprintf(&b, "%s  · %s\n", indent, strings.TrimSpace(line))
+			}
+		}
+		if !process.Started.IsZero() {
+			writeActions(compromise.Text{ZH: "启动", EN: "started"}, trace.Action{Time: process.Started})
+		}
+		writeActions(compromise.Text{ZH: "连接", EN: "connected to"}, process.Connections...)
+		writeActions(compromise.Text{ZH: "写入", EN: "wrote"}, process.Files...)
 		for _, finding := range process.Findings {
 			fmt.Fprintf(&b, "%s  ! %s\n", indent, p.text(finding))
 		}
@@ -84,7 +121,8 @@ func (p printer) processTree(processes []compromise.StoryProcess) string {
 	return b.String()
 }
 
-func (p printer) nextSteps(steps []compromise.NextAct) string {
+// nextSteps formats the advice for a host of a site. A host in a check of files has no site, and gets no commands.
+func (p printer) nextSteps(steps []compromise.NextAct, site identity.Site) string {
 	if len(steps) == 0 {
 		return ""
 	}
@@ -99,6 +137,8 @@ func (p printer) nextSteps(steps []compromise.NextAct) string {
 		// A step that names an alert group can be carried out by a command on that group.
 		if next.Group != "" && !next.Done {
 			fmt.Fprintf(&b, "      %s\n", commandFor(&next))
+		} else if next.Action == "block" && !next.Done && site != "" {
+			fmt.Fprintf(&b, "      fengsui block %s --site '%s!' --reason intrusion\n", next.Address, site)
 		}
 	}
 	return b.String()
@@ -132,9 +172,10 @@ func (p printer) hostStory(s compromise.HostStory) string {
 			fmt.Fprintf(&b, "      %s\n", p.text(sender.Describe()))
 		}
 	}
+	b.WriteString(p.facts(s.Facts, s.WhoElse, s.FactsPartial))
 	b.WriteString(p.processTree(s.Processes))
 	b.WriteString(p.timeline(&s.Timeline))
-	b.WriteString(p.nextSteps(s.Next))
+	b.WriteString(p.nextSteps(s.Next, s.Host.Site))
 	for _, line := range listIsolationCommands(&s) {
 		fmt.Fprintf(&b, "  %s\n", command.OneLine(line))
 	}
@@ -186,7 +227,7 @@ func (p printer) parties(step *compromise.StoryStep) string {
 	const maxVictims = 3
 	var victims []string
 	for _, victim := range step.Victims[:min(len(step.Victims), maxVictims)] {
-		victims = append(victims, cmp.Or(victim.Address, victim.Name))
+		victims = append(victims, victim.Label())
 	}
 	if more := step.VictimCount - len(victims); more > 0 {
 		victims = append(victims, fmt.Sprintf("+%d", more))
@@ -194,7 +235,7 @@ func (p printer) parties(step *compromise.StoryStep) string {
 	if step.Attacker == nil {
 		return strings.Join(victims, " ")
 	}
-	attacker := cmp.Or(step.Attacker.Address, step.Attacker.Name)
+	attacker := step.Attacker.Label()
 	if step.Called != "" {
 		return strings.Join(victims, " ") + " → " + attacker
 	}
@@ -245,7 +286,7 @@ func (p printer) summary(s compromise.HostSummary) string {
 	var b strings.Builder
 	b.WriteString(p.counts(s.Counts) + "\n")
 	for _, region := range s.Regions {
-		fmt.Fprintf(&b, "  %s  %s", region.Site, p.counts(region.Counts))
+		fmt.Fprintf(&b, "  %s  %s", p.sites.format(region.Site), p.counts(region.Counts))
 		hours := (time.Duration(region.ContainmentSeconds) * time.Second).Hours()
 		switch {
 		case region.ContainmentSeconds == 0:

@@ -18,6 +18,7 @@ import (
 	"fengsui/deploy/upgrade"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
+	"fengsui/node/feature/compromise/collect/winautostart"
 	"fengsui/node/feature/compromise/filecheck"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/module/command"
@@ -105,9 +106,11 @@ func (m *Module) packProgram(ctx context.Context, target string) (name string, c
 	if err != nil {
 		return "", nil, err
 	}
-	content, err = packFiles(rules.Made,
-		packedFile{"fengsui-check" + executableSuffix(target), 0o755, program},
-		packedFile{filecheck.RulesFileName, 0o600, content})
+	files := []packedFile{{"fengsui-check" + executableSuffix(target), 0o755, program}, {filecheck.RulesFileName, 0o600, content}}
+	if strings.HasPrefix(target, "windows-") {
+		files = append(files, packedFile{winautostart.CopyScriptName, 0o644, winautostart.CopyScript})
+	}
+	content, err = packFiles(rules.Made, files...)
 	return nameDownload(target), content, err
 }
 

@@ -48,10 +48,30 @@ func (m *Module) HostsInPeriod(
 	contained, errContained := list(compromise.Compromised, []string{string(compromise.Contained)})
 	addControllers(out, slices.Concat(unhandled.Hosts, contained.Hosts, cleaned.Hosts))
 	hosts := append(compromised.Hosts, suspect.Hosts...)
-	for _, h := range hosts[:min(len(hosts), maxHostsInReport)] {
-		out.Hosts = append(out.Hosts, describeForReport(&h))
+	hosts = hosts[:min(len(hosts), maxHostsInReport)]
+	traces, errTraces := m.summarizeFacts(hosts...)
+	for _, h := range hosts {
+		row := describeForReport(&h)
+		row.Traces = m.cases.Engine.Mask(traces[h.ID].ZH)
+		out.Hosts = append(out.Hosts, row)
 	}
-	return out, errors.Join(errCompromised, errUnhandled, errContained, errCleaned, errSuspect, errUnverified)
+	err := errors.Join(errCompromised, errUnhandled, errContained, errCleaned, errSuspect, errUnverified, errTraces)
+	if err != nil || owns != nil { // a unit learns nothing about other sites
+		return out, err
+	}
+	campaigns, err := m.Service.ListCampaignsInPeriod(from, to)
+	for _, c := range campaigns {
+		out.Campaigns = append(out.Campaigns, describeCampaignForReport(&c))
+	}
+	return out, err
+}
+
+func describeCampaignForReport(c *compromise.Campaign) stats.Campaign {
+	out := stats.Campaign{Threat: c.Threat.ZH, First: c.First, Controllers: c.Controllers}
+	for _, step := range c.Spread {
+		out.Sites = append(out.Sites, stats.CampaignSite{Site: step.Site.String(), Hosts: step.Hosts})
+	}
+	return out
 }
 
 func addControllers(out *stats.CompromisedHosts, compromised []compromise.Host) {

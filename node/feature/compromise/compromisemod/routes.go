@@ -24,6 +24,7 @@ func (m *Module) routes(r *api.Router) {
 	})
 	api.Handle(r, tag, HostStory, func(ctx context.Context, in *HostInput) (compromise.HostStory, error) {
 		story, err := m.Service.HostStory(ctx, in.ID, nil /* owns: all hosts */)
+		story.WhoElse = m.listSearchedFacts(story.Facts)
 		var deciders []triage.Person
 		for _, decision := range story.History {
 			deciders = append(deciders, decision.By)
@@ -43,6 +44,8 @@ func (m *Module) routes(r *api.Router) {
 	})
 	api.Handle(r, tag, policymod.PreviewRetraction, m.previewRuleRetraction)
 	api.Handle(r, tag, policymod.Retract, m.retractRules)
+	api.Handle(r, tag, ExportHosts, m.exportHosts)
+	m.campaignRoutes(r)
 	m.closureRoutes(r)
 	m.uploadRoutes(r)
 	m.keptCheckRoutes(r)
@@ -52,6 +55,7 @@ func (m *Module) routes(r *api.Router) {
 	api.Handle(r, tag, AttackerStory, func(ctx context.Context, in *AttackerInput) (compromise.AttackerStory, error) {
 		return mapError(m.Service.AttackerStory(ctx, in.Scope, in.Address))
 	})
+	api.Handle(r, tag, SiteRanges, m.listRanges)
 	api.Handle(r, tag, Accounts, func(ctx context.Context, in *compromise.RecentFilter) (compromise.AlertAccountList, error) {
 		return mapError(m.Service.Accounts(ctx, *in))
 	})
@@ -77,7 +81,7 @@ func (m *Module) routes(r *api.Router) {
 func (m *Module) summarize(ctx context.Context, in *ScopeInput) (compromise.HostSummary, error) {
 	summary, err := m.Service.Summarize(in.Scope)
 	// A caller who may not read alerts gets neither the addresses that a campaign's hosts call (Controllers) nor the
-	// query that lists those hosts. A campaign is the same malware or controller on hosts of several sites.
+	// query that lists those hosts.
 	if !api.CallerOf(ctx).HasRight(user.RightAlerts) {
 		for i := range summary.Campaigns {
 			summary.Campaigns[i].Controllers = nil
@@ -118,7 +122,7 @@ func mapError[T any](v T, err error) (T, error) {
 	case errors.Is(err, compromise.ErrInvalid):
 		return v, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	case errors.Is(err, compromise.ErrUnknown), errors.Is(err, compromise.ErrNoActivity),
-		errors.Is(err, compromise.ErrUnknownSender):
+		errors.Is(err, compromise.ErrUnknownSender), errors.Is(err, compromise.ErrUnknownCampaign):
 		return v, api.Problemf(api.CodeNotFound, "", "%v", err)
 	}
 	return triagemod.MapError(v, err)

@@ -48,6 +48,7 @@ type Machine struct {
 	Account   string    `json:"account" doc:"ran the program"`
 	IsAdmin   bool      `json:"admin" doc:"the program had an administrator's rights"`
 	Program   string    `json:"program" doc:"the version of fengsui-check"`
+	IsCopy    bool      `json:"copy,omitempty" doc:"its files were read from a copy, so its processes are unknown"`
 }
 
 // Manifest describes an evidence file.
@@ -56,6 +57,9 @@ type Manifest struct {
 	Machine
 	Members []Member `json:"members"`
 	Unread  []Unread `json:"unread,omitempty"`
+
+	Examined []Examined `json:"examined,omitempty"`
+	Unlisted int        `json:"unlisted,omitempty"` // further things that were examined
 }
 
 // Member is a file in the archive.
@@ -69,6 +73,9 @@ type Member struct {
 type Unread struct {
 	Name   string `json:"name"`
 	Reason string `json:"reason"`
+	Source Source `json:"source,omitempty"` // 0.5.0 wrote none
+	// IsHarmless says that no rule misses it, such as a loop of links. It is listed, but the check stays complete.
+	IsHarmless bool `json:"harmless,omitempty"`
 }
 
 // digester computes the digests of a member.
@@ -89,8 +96,10 @@ func (d digester) describe(name string) Member {
 
 // Writer writes an evidence file. It is not safe for concurrent use.
 type Writer struct {
-	archive *zip.Writer
-	members []Member
+	archive  *zip.Writer
+	members  []Member
+	examined []Examined
+	unlisted int
 }
 
 // NewWriter returns a Writer that writes to w.
@@ -121,7 +130,7 @@ func (w *Writer) Close(machine Machine, items []Item, unread []Unread) error {
 	if err != nil {
 		return err
 	}
-	manifest := Manifest{Format: format, Machine: machine, Members: w.members, Unread: unread}
+	manifest := Manifest{Format: format, Machine: machine, Members: w.members, Unread: unread, Examined: w.examined, Unlisted: w.unlisted}
 	err = w.Add(ManifestName, machine.Collected, func(w io.Writer) error {
 		encoder := json.NewEncoder(w)
 		encoder.SetIndent("", " ")

@@ -1,7 +1,6 @@
 package evidencefile
 
 import (
-	"cmp"
 	"encoding/json"
 	"encoding/xml"
 	"fmt"
@@ -9,6 +8,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"fengsui/analyze/program"
 )
 
 // Dataset is the event.dataset of the records that are no Windows events.
@@ -134,31 +135,6 @@ func (r Recorder) recordConnection(item Item) []byte {
 		"DestinationPort", strconv.Itoa(int(to.Port())))
 }
 
-func (r Recorder) recordWindowsItem(item Item) []byte {
-	// Windows has no such value. It says that the item is enabled, and that its program exists.
-	canRun := strconv.FormatBool(!item.IsDisabled && item.SHA256 != "")
-	switch item.Kind {
-	case Service:
-		return r.newWindowsEvent(item, "System", 7045, "ServiceName", item.Name, "ImagePath", item.Command,
-			"AccountName", item.Account, "CanRun", canRun)
-	case Task:
-		definition := "<Exec><Command>" + escapeXML(item.Command) + "</Command></Exec>"
-		return r.newWindowsEvent(item, "Security", 4698, "TaskName", item.Name, "TaskContent", definition, "CanRun", canRun)
-	case Autorun:
-		return r.newWindowsEvent(item, sysmonChannel, 13, "EventType", "SetValue", "Image", unknownWriter,
-			"TargetObject", item.Place+`\`+cmp.Or(item.Name, "(Default)"), "Details", item.Command, "User", item.Account, "CanRun", canRun)
-	case StartupFile:
-		return r.newWindowsEvent(item, sysmonChannel, 11, "Image", unknownWriter, "TargetFilename", item.Program)
-	case WMIConsumer:
-		quoted := strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(item.Command)
-		return r.newWindowsEvent(item, sysmonChannel, 20, "EventType", "WmiConsumerEvent", "Operation", "Created",
-			"Name", item.Name, "Destination", quoted)
-	case Account:
-		return r.recordWindowsAccount(item)
-	}
-	return nil
-}
-
 // recordWindowsAccount returns nil for a member of the administrators that is no account of the machine.
 func (r Recorder) recordWindowsAccount(item Item) []byte {
 	switch {
@@ -182,10 +158,12 @@ func (r Recorder) recordLinuxItem(item Item) []byte {
 	case Preload:
 		fields["fengsui.logsource.category"] = "file_event"
 		fields["file.path"] = item.Place
-	case Service, Task, Autorun, SSHKey:
+	case Service, Task, Autorun, SSHKey, PackageFile:
 		fields["fengsui.logsource.service"] = Dataset
 		if item.Command != "" {
 			fields["process.command_line"] = item.Command
+		} else if program.FolderOf(item.Program) == program.Shared {
+			fields["process.command_line"] = item.Program // the rules about commands check that place
 		}
 	default:
 		return nil

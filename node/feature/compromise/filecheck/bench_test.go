@@ -29,7 +29,7 @@ func writeOfficeLog(tb testing.TB, events int) string {
 func BenchmarkCommand(b *testing.B) {
 	program := os.Getenv("E2E_BINARY")
 	if program == "" {
-		b.Skip("run make bench-check")
+		b.Skip("run make bench NAME=check")
 	}
 	for _, events := range []int{250_000, 1_000_000} {
 		path := writeOfficeLog(b, events)

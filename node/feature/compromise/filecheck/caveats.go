@@ -37,14 +37,11 @@ func (c *checker) addCaveats(r *CheckResult) {
 		addToBasis(fmt.Sprintf("%d 个文件的年份或时区是推测的，见文件列表；可用 --year 和 --zone 更正。", guessedFiles),
 			fmt.Sprintf("Files whose year or time zone is a guess: %d; --year and --zone correct it.", guessedFiles))
 	}
-	if r.Complete {
-		return
-	}
-	for i := range r.Hosts {
-		r.Hosts[i].Undecided = r.Hosts[i].Certainty == ""
-	}
 	switch {
-	case slices.ContainsFunc(r.Hosts, func(h CheckedHost) bool { return !h.Undecided }):
+	case !r.HasGaps, slices.ContainsFunc(r.Hosts, func(h CheckedHost) bool { return h.Certainty != "" }):
+	case slices.ContainsFunc(r.Hosts, func(h CheckedHost) bool { return h.Complete }):
+		r.Summary.ZH += "；部分主机排查不完整，没有结论"
+		r.Summary.EN += ". Some hosts have no verdict, because their check is incomplete"
 	case len(r.Timeline) > 0:
 		r.Summary = Text{
 			ZH: fmt.Sprintf("部分内容未能读取或识别，无法得出结论；有 %d 项检出需要人工核实", len(r.Timeline)),

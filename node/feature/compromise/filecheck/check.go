@@ -1,5 +1,6 @@
 // Package filecheck runs all built-in detection over the logs and captures of suspect machines, without a node.
 //
+// The collector first turns each copy of a machine among the files into evidence.
 // One goroutine surveys the files for their years and zones, and then reads them, leaving out the copies of records.
 // Workers decode the chunks of EVTX files, and apply the rules that need only one event.
 // They set aside the events of processes and sessions. Those get their context in time order, and then go through the
@@ -90,9 +91,13 @@ type checker struct {
 	machines  *machines
 	findings  *findings
 	runs      *runStore // the temporary file that holds the runs
-	workers   []*worker
-	jobs      chan *job
-	freeJobs  chan *job // finished jobs, whose buffers are used again
+	// factRuns takes the events that only the facts need, so that they cannot fill the file of the detections.
+	factRuns    *runStore
+	unpacked    *runStore // holds the files of archived machines, and the evidence of copies
+	processRuns []io.Reader
+	workers     []*worker
+	jobs        chan *job
+	freeJobs    chan *job // finished jobs, whose buffers are used again
 
 	// These belong to the goroutine that reads the files.
 	logReader            *logreader.StreamReader
@@ -120,6 +125,9 @@ func CheckPaths(ctx context.Context, cfg Config, paths []string) (CheckResult, e
 	if err != nil {
 		return CheckResult{}, err
 	}
+	// Only the check of an upload has to do with one temporary file.
+	c.unpacked = &runStore{dir: cfg.ScratchDir}
+	defer c.unpacked.close()
 	return c.run(ctx, func() { c.readPaths(ctx, paths) })
 }
 
@@ -142,6 +150,8 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		machines: found,
 		names:    asset.NewListener(isInside),
 		runs:     runs,
+		unpacked: runs,
+		factRuns: &runStore{dir: cfg.ScratchDir},
 		freeJobs: make(chan *job, 2*queuedJobsPerWorker*workerCount),
 	}
 	c.copies = newCopyTable()
@@ -194,6 +204,7 @@ func (c *checker) newPacketEngine(builtin catalog.Set) *engine.Engine {
 
 // run evaluates the input that read submits.
 func (c *checker) run(ctx context.Context, read func()) (CheckResult, error) {
+	defer c.factRuns.close()
 	c.names.Limit(maxClaims)
 	c.runWorkers(read)
 	c.identifyMachines()
@@ -210,7 +221,8 @@ func (c *checker) run(ctx context.Context, read func()) (CheckResult, error) {
 	} else if err != nil {
 		c.problems = append(c.problems, fmt.Errorf("sequences of events were not checked: %w", err))
 	}
-	return c.buildResult(), nil
+	result := c.buildResult(ctx)
+	return result, ctx.Err()
 }
 
 // runWorkers runs the workers until they have done the jobs that submit sends.
@@ -234,6 +246,7 @@ func (c *checker) addContext(ctx context.Context) error {
 		}
 		runs = append(runs, w.forProcesses.finish()...)
 	}
+	c.processRuns = runs
 	j := c.newJob(nil)
 	submit := func() {
 		j.hasContext = true

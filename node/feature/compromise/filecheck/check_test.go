@@ -132,6 +132,9 @@ func TestOldIntrusionInArchive(t *testing.T) {
 		result.Timeline[i].example = example{}
 	}
 	result.Hosts[0].key = ""
+	for i, reason := range result.Hosts[0].Reasons {
+		result.Hosts[0].Reasons[i] = CheckReason{Strength: reason.Strength, Text: reason.Text, Finding: reason.Finding}
+	}
 	if !reflect.DeepEqual(confined, result) {
 		t.Errorf("the child gives\n%+v, want\n%+v", confined, result)
 	}

@@ -211,14 +211,17 @@ func ServeChild(in io.Reader, out io.Writer, inspect CaptureInspector) error {
 		return err
 	}
 	ctx := context.Background()
-	c.bytesSeen = request.Size
 	upload := &input{
 		name:     request.Name,
 		size:     request.Size,
 		modified: request.Modified,
 		content:  os.NewFile(uploadDescriptor, request.Name),
 	}
-	result, err := c.run(ctx, func() { c.readInputs(ctx, []*input{upload}) })
+	result, err := c.run(ctx, func() {
+		found := c.newDiscovery(ctx)
+		found.addInput(upload, 0)
+		c.readInputs(ctx, found.finish())
+	})
 	if err != nil {
 		return err
 	}

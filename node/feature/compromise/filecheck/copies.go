@@ -23,6 +23,7 @@ type copyTable struct {
 	maxRecords   int
 	hasManyFiles bool
 	hasExports   bool // a text export of a Windows event log will be read
+	hasJournals  bool
 
 	mu      sync.Mutex
 	seed    maphash.Seed
@@ -66,7 +67,7 @@ func (t *copyTable) isCopy(f *fileState, e *event.Event) bool {
 	case isWindows && (hasRecordNumber(e) || t.hasExports):
 		isCopy = t.isWindowsCopy(f, e)
 	default:
-		isCopy = t.countRecord(f, t.hashLine(f, e))
+		isCopy = t.countRecord(f, t.hashLine(f, e)) || t.hasJournals && t.isInTextLog(f, e)
 	}
 	if isCopy {
 		f.copies++

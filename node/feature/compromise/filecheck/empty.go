@@ -31,6 +31,9 @@ func (r *CheckResult) ExplainIncomplete() error {
 	if r.HasOnlyEmptyFiles() {
 		return errors.New("the files hold no events, so there is no verdict")
 	}
+	if !r.Complete && !r.HasGaps {
+		return errors.New("some input was not read or not understood; no rule needs it, so the verdicts stand")
+	}
 	if !r.Complete {
 		return errors.New("some input was not read or not understood; the result is incomplete")
 	}

@@ -8,7 +8,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"path"
 	"path/filepath"
 	"slices"
@@ -32,6 +31,9 @@ type CheckedMachine struct {
 	IsIntact  bool        `json:"intact" doc:"its content agrees with its digests"`
 	Integrity Text        `json:"integrity" doc:"the same in words"`
 	Inventory []ItemGroup `json:"inventory"`
+
+	manifest *evidencefile.Manifest
+	missed   map[*fileState]evidencefile.Unread
 }
 
 // ItemGroup holds the items of one kind.
@@ -63,11 +65,13 @@ func (c *checker) readManifest(ctx context.Context, f *fileState, in *input) err
 		return cmp.Or(f.survey.manifestErr, errTooManyFiles)
 	}
 	folder := directoryOf(f.survey.name)
-	for _, unread := range manifest.Unread {
-		c.addUnreadFile(manifest.Host+": "+unread.Name, errors.New(unread.Reason))
-	}
 	machine := c.findMachine(folder, manifest)
+	c.addUnread(machine, manifest)
 	if folder != filepath.ToSlash(decodeName(in.name)) {
+		return nil
+	}
+	if in.name == in.copyName {
+		machine.Integrity = Text{ZH: "直接读取主机副本，没有可核对的摘要", EN: "it is the copy of a machine, which has no digests to compare"}
 		return nil
 	}
 	digest, differences, err := verifyEvidence(ctx, in, *manifest)
@@ -107,16 +111,11 @@ func (c *checker) findMachine(folder string, manifest *evidencefile.Manifest) *C
 
 // verifyEvidence returns the digest of an evidence file, and how the file differs from its manifest.
 func verifyEvidence(ctx context.Context, in *input, manifest evidencefile.Manifest) (string, []error, error) {
-	content := in.content
-	if content == nil {
-		file, err := os.Open(in.name)
-		if err != nil {
-			return "", nil, err
-		}
-		defer file.Close()
-		content = file
+	content, closeInput, err := in.open(ctx, func(int) {})
+	if err != nil {
+		return "", nil, err
 	}
-	content = progressReader{ctx, content, func(int) {}}
+	defer closeInput()
 	archive, err := zip.NewReader(content, in.size)
 	if err != nil {
 		return "", nil, err
@@ -159,6 +158,10 @@ func remarkOn(item evidencefile.Item) *Text {
 	case item.Analysis != nil:
 		reason := item.Analysis.Reason
 		return &Text{ZH: shorten(cmp.Or(reason.ZH, reason.EN)), EN: shorten(reason.EN)}
+	case item.Provenance == evidencefile.Changed && item.Package != "":
+		return &Text{ZH: "与软件包 " + shorten(item.Package) + " 不一致", EN: "differs from the package " + shorten(item.Package)}
+	case item.Provenance == evidencefile.Changed:
+		return &Text{ZH: "签名后被改动", EN: "changed after it was signed"}
 	case item.IsAdmin && item.IsDisabled:
 		return &Text{ZH: "管理员，已禁用", EN: "administrator, disabled"}
 	case item.IsAdmin:
@@ -167,6 +170,12 @@ func remarkOn(item evidencefile.Item) *Text {
 		return &Text{ZH: "已禁用", EN: "disabled"}
 	case item.IsDriver:
 		return &Text{ZH: "驱动程序", EN: "driver"}
+	case item.Signer != "":
+		return &Text{ZH: "签名者：" + shorten(item.Signer), EN: "signed by " + shorten(item.Signer)}
+	case item.Package != "":
+		return &Text{ZH: "软件包：" + shorten(item.Package), EN: "package " + shorten(item.Package)}
+	case item.Provenance == evidencefile.Unverified && item.IsBinary:
+		return &Text{ZH: "不属于任何软件包", EN: "belongs to no package"}
 	}
 	return nil
 }

@@ -54,6 +54,8 @@ type findings struct {
 	groupCounts map[rowKey]int
 	groupList   []*triage.Group // the values of groups, in the order in which they were added
 
+	items []evidentItem
+
 	lastJob   uint64                   // the number of the last job whose alerts were added
 	earlyJobs map[uint64][]raisedAlert // of jobs that have ended before an earlier one
 }
@@ -222,7 +224,7 @@ func (f *findings) hold(raised raisedAlert) {
 func mergeHeld(into, g *triage.Group) {
 	into.Count += g.Count
 	into.Level = min(into.Level, g.Level)
-	into.Context = into.Context.Merge(g.Context)
+	into.Context = compromise.MergeRepeat(into.Context, g.Context)
 	widenSpan(&into.First, &into.Last, g)
 }
 
@@ -265,6 +267,9 @@ func (f *findings) record(g *triage.Group, a *alert.Alert, e *event.Event) {
 	hasGroup := true
 	if g.Proof.Kind != "" {
 		hasGroup = f.addToGroup(key, g)
+		if key.item != "" && len(f.items) < maxListedItems {
+			f.items = append(f.items, evidentItem{key, e})
+		}
 	} else if (g.Level <= int(alert.High) || g.Context != nil && g.Context.Chains != nil) && len(f.groups) < maxGroups/2 {
 		f.addToGroup(key, g)
 	}
@@ -368,10 +373,13 @@ func (f *findings) addToGroup(row rowKey, g *triage.Group) bool {
 	key := groupKeyOf(row, g)
 	if g.Context != nil && f.groupCounts[row] < maxProcessesPerRule && len(f.groups) < maxGroups/2 {
 		key.process = strings.Join(g.Context.Lineage, "\n")
+		if key.process == "" && g.Attacker == "" { // such as the installation of a service
+			key.process = g.First.String()
+		}
 	}
 	if existing := f.groups[key]; existing != nil {
 		existing.Level = min(existing.Level, g.Level)
-		existing.Context = existing.Context.Merge(g.Context)
+		existing.Context = compromise.MergeRepeat(existing.Context, g.Context)
 		widenSpan(&existing.First, &existing.Last, g)
 		return true
 	}
@@ -442,6 +450,8 @@ func excerptOf(a *alert.Alert, e *event.Event) Text {
 	case e == nil && text == "", e != nil && e.Class == event.ClassTraffic:
 		text = a.Src.String() + " → " + a.Dst.String()
 	case e == nil:
+	case isHistory(e):
+		text = e.TextOf(fieldHistory) + ": " + cmp.Or(e.Text(event.ProcessCommandLine), e.Text(event.PowershellFileScriptBlockText))
 	case a.Metadata[labelExcerpt] != nil:
 		text = logNameOf(e) + " " + e.Text(event.WinlogEventID) + ": " + a.Metadata[labelExcerpt][0]
 	case e.Find(event.WinlogEventID) != nil:

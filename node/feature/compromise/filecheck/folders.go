@@ -15,7 +15,7 @@ var (
 	// commonFolder matches the folders that any machine has, and those in which people keep its older logs.
 	commonFolder = lazyregexp.New(`(?i)^(var|usr|local|opt|logs?|audit|auth|journal|nginx|httpd|apache2?|tomcat\d*|` +
 		`mysql|postgresql|www|wwwlogs|c|windows|system32|winevt|inetpub|logfiles|w3svc\d+|backups?|bak|old|archives?|日志|备份|` +
-		`20\d\d([-_]?\d\d){1,2})$`)
+		`20\d\d([-_]?\d\d){1,2}|(etc|var|root|home|cron|wwwroot)\.(zip|tgz|tar(\.\w+)?))$`)
 	archiveExtension = lazyregexp.New(`\.(zip|7z|rar|tgz|tar(\.\w+)?)$`)
 	// copyMark matches what people add to a name when they copy a folder or collect it again.
 	copyMark = lazyregexp.New(`(((^|[-_. ]+)(backups?|bak|copy|copies|old|new|vss|snapshot|export|day|archived?)|` +
@@ -202,6 +202,9 @@ func excludes(nameless, other *logSource, mayRepeatLogs bool) bool {
 	if isOtherSystem || nameless.address != "" && nameless.address != other.address {
 		return true
 	}
+	if nameless.original != other.original && nameless.hasInventory() && other.hasInventory() {
+		return true
+	}
 	for name, span := range nameless.byLog {
 		otherSpan := other.byLog[name]
 		switch {
@@ -218,6 +221,15 @@ func excludes(nameless, other *logSource, mayRepeatLogs bool) bool {
 	return false
 }
 
+func (s *logSource) hasInventory() bool {
+	for f := range s.files {
+		if f != nil && f.kind == kindInventory {
+			return true
+		}
+	}
+	return false
+}
+
 // areClones reports whether two sources with the same name are from two machines.
 func areClones(a, b *logSource) bool {
 	if a.folder == b.folder {
@@ -225,6 +237,9 @@ func areClones(a, b *logSource) bool {
 	}
 	if a.address != "" && b.address != "" {
 		return a.address != b.address
+	}
+	if a.original != b.original && isDefaultName(a.presentName) && a.hasInventory() && b.hasInventory() {
+		return true
 	}
 	for name, span := range a.byLog {
 		other := b.byLog[name]

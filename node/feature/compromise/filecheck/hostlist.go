@@ -2,6 +2,7 @@ package filecheck
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"maps"
 	"slices"
@@ -23,7 +24,7 @@ func (c *checker) identifyMachines() {
 	}
 	copies := map[string]uint64{} // by folder
 	for _, f := range c.files {
-		copies[folderOf(f.name)] += f.copies
+		copies[f.machineFolder()] += f.copies
 	}
 	for _, s := range table.sources {
 		s.folderCopies = copies[s.folder]
@@ -34,7 +35,7 @@ func (c *checker) identifyMachines() {
 }
 
 // listHosts returns the hosts with a verdict, and then the others whose logs were read.
-func (c *checker) listHosts() []CheckedHost {
+func (c *checker) listHosts(ctx context.Context) []CheckedHost {
 	unlisted := map[string]*machine{} // by the key of its host
 	for _, m := range c.machines.list {
 		key := c.machines.identify(m).Key
@@ -49,7 +50,7 @@ func (c *checker) listHosts() []CheckedHost {
 	}
 	hosts := []CheckedHost{}
 	isTaken := map[string]bool{}
-	for _, assessment := range c.assessHosts() {
+	for _, assessment := range c.assessHosts(ctx) {
 		h := c.describeHost(assessment.Key, unlisted[assessment.Key], &assessment.Story.Host)
 		h.addStory(&assessment.Story)
 		// Several hosts may have had one address.
@@ -73,6 +74,7 @@ func (c *checker) describeHost(key string, m *machine, known *compromise.Host) C
 	h := CheckedHost{key: key, Threats: []Text{}, Reasons: []CheckReason{}, Logs: []string{}, Ambiguity: known.Ambiguity}
 	if m == nil {
 		h.Host = cmp.Or(known.Address, known.HostName)
+		h.FullName = h.Host
 		h.Label = known.Label()
 		h.Missing = []Text{{ZH: "能对应到该地址的主机日志", EN: "host logs that name this address"}}
 	} else {
@@ -91,6 +93,8 @@ func (h *CheckedHost) addLogs(m *machine) {
 		logs.merge(&s.hostLogs)
 	}
 	h.Host = m.label
+	h.FullName = m.name
+	h.logSources = m.sources
 	h.Label = HostLabel(m.label)
 	h.Events = logs.events
 	h.Logs = append(h.Logs, slices.Sorted(maps.Keys(logs.byLog))...)
@@ -116,9 +120,10 @@ func (h *CheckedHost) addOrigins(m *machine, isNameGiven bool) {
 	h.Folders = m.listFolders(false)
 	h.FormerNames = m.listFormerNames()
 	addRemark("曾用名：%s", "Formerly called %s", h.FormerNames)
+	isCollected := slices.ContainsFunc(m.sources, (*logSource).hasInventory) && len(h.Folders) == 1
 	var nameless hostLogs
 	for _, s := range m.sources {
-		if s.name == UnnamedHost && hostmap.HostName(m.name) != "" && !isNameGiven {
+		if s.name == UnnamedHost && hostmap.HostName(m.name) != "" && !isNameGiven && !isCollected {
 			nameless.merge(&s.hostLogs)
 		}
 	}

@@ -204,6 +204,7 @@ type sourceKey struct{ folder, name string }
 type logSource struct {
 	sourceKey
 	hostLogs
+	files map[*fileState]*fileContent // that hold its understood events
 
 	// These are set when all files have been read.
 	presentName  string // after all renamings; "" if the logs give none
@@ -212,6 +213,15 @@ type logSource struct {
 	folderCopies uint64 // the records of the folder that were left out as copies
 	machine      *machine
 	hasEvidence  bool
+}
+
+func (s *logSource) findOrAddFile(f *fileState) *fileContent {
+	content := s.files[f]
+	if content == nil {
+		content = &fileContent{}
+		s.files[f] = content
+	}
+	return content
 }
 
 // renaming is a sign in a folder's logs that a host has got another name.
@@ -235,6 +245,7 @@ type sourceTable struct {
 	sources   map[sourceKey]*logSource
 	renamings []renaming
 	isFull    bool
+	file      *fileState // of the job
 
 	// These describe the previous event of the job. A log has long runs of events of one computer.
 	last         *logSource
@@ -256,12 +267,13 @@ func (t *sourceTable) findOrAdd(key sourceKey) *logSource {
 		t.sources = map[sourceKey]*logSource{}
 	}
 	key.name = strings.Clone(key.name)
-	t.sources[key] = &logSource{sourceKey: key}
+	t.sources[key] = &logSource{sourceKey: key, files: map[*fileState]*fileContent{}}
 	return t.sources[key]
 }
 
 // startJob forgets the previous event, which may be from another file.
-func (t *sourceTable) startJob() {
+func (t *sourceTable) startJob(file *fileState) {
+	t.file = file
 	t.last = nil
 	t.lastComputer = ""
 }
@@ -278,7 +290,11 @@ func (t *sourceTable) observe(e *event.Event, folder string, isEVTX bool) {
 	}
 	s.events++
 	s.add(e.Time, record)
-	s.set |= classifyEvent(e, logName)
+	set := classifyEvent(e, logName)
+	s.set |= set
+	if logName != kindUnknown || set != 0 {
+		s.findOrAddFile(t.file).add(set, e.Text(event.WinlogChannel))
+	}
 	if span := s.findLog(logName); span != nil {
 		span.add(e.Time, record)
 	}
@@ -298,6 +314,7 @@ func (t *sourceTable) observeItem(e *event.Event, folder string) {
 	}
 	s.events++
 	if e.Kind == evidencefile.Dataset {
+		s.findOrAddFile(t.file)
 		s.set |= map[string]logSet{evidencefile.Windows: anyWindowsLog, evidencefile.Linux: anyLinuxLog}[e.Text(event.LogsourceProduct)]
 	}
 }
@@ -351,6 +368,9 @@ func (t *sourceTable) merge(other *sourceTable) {
 	for key, source := range other.sources {
 		if s := t.findOrAdd(key); s != nil {
 			s.hostLogs.merge(&source.hostLogs)
+			for f, content := range source.files {
+				s.findOrAddFile(f).add(content.set, content.channels...)
+			}
 		}
 	}
 }

@@ -6,10 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"math"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"sync"
@@ -39,7 +36,6 @@ const (
 
 var (
 	errTooManyFiles = fmt.Errorf("only the first %d files were read", maxFiles)
-	errNotRegular   = errors.New("it is not a regular file")
 	errEmptyArchive = errors.New("the archive holds no files")
 	errNoFiles      = errors.New("there are no files to check")
 	errNoCaptures   = errors.New("this program reads no captures: use fengsui compromised check")
@@ -60,6 +56,16 @@ type fileState struct {
 	hasAssumedZone bool
 	copies         uint64         // records that were left out; the copyTable's lock guards it
 	chunks         sync.WaitGroup // the chunks of an EVTX file that the workers have yet to read
+}
+
+func (f *fileState) isOptional() bool { return f.survey != nil && f.survey.input.isOptional }
+
+// machineFolder returns the folder that stands for the file's machine.
+func (f *fileState) machineFolder() string {
+	if f.survey != nil && f.survey.machineFolder != "" {
+		return f.survey.machineFolder
+	}
+	return folderOf(f.name)
 }
 
 // addFile lists a file in the result. It returns nil if there are too many.
@@ -96,68 +102,38 @@ func decodeName(path string) string {
 }
 
 func (c *checker) readPaths(ctx context.Context, roots []string) {
-	var inputs []*input
-	for _, root := range roots {
-		inputs = c.appendFiles(inputs, root)
-	}
-	c.readInputs(ctx, inputs)
+	found := c.newDiscovery(ctx)
+	found.addPaths(roots)
+	c.readInputs(ctx, found.finish())
 	if len(c.files) == 0 {
 		c.problems = append(c.problems, errNoFiles)
 	}
 }
 
-// appendFiles appends the files at or below root to inputs. It does not follow links to folders below root.
-func (c *checker) appendFiles(inputs []*input, root string) []*input {
-	if info, err := os.Stat(root); err == nil && info.IsDir() {
-		root += string(filepath.Separator) // WalkDir then follows it if it is a link
-	}
-	// WalkDir cannot fail, because the callback records each failure as an unread file.
-	_ = filepath.WalkDir(root, func(path string, d fs.DirEntry, err error) error {
-		if len(inputs) > maxFiles {
-			return fs.SkipAll
-		}
-		if err == nil && d.IsDir() {
-			return nil
-		}
-		var info fs.FileInfo
-		if err == nil {
-			info, err = os.Stat(path)
-		}
-		switch {
-		case err != nil:
-			c.addUnreadFile(path, err)
-		case !info.Mode().IsRegular():
-			c.addUnreadFile(path, errNotRegular)
-		default:
-			inputs = append(inputs, &input{name: filepath.Clean(path), size: info.Size(), modified: info.ModTime()})
-			c.bytesSeen += info.Size()
-		}
-		return nil
-	})
-	return inputs
-}
-
 // readInputs surveys all inputs, and then reads them. Text exports of Windows event logs come last, because they have
-// fewer fields than other copies of their events.
+// fewer fields than other copies of their events. So do journals, whose entries are compared with the text logs.
 func (c *checker) readInputs(ctx context.Context, inputs []*input) {
 	all, surveys := surveyInputs(ctx, inputs)
 	c.guesser.surveys = all
 	c.copies.hasManyFiles = len(all) > 1
 	c.copies.hasExports = slices.ContainsFunc(all, func(s *survey) bool { return s.isExport })
-	isExport := func(m member) bool { return surveys[m.id] != nil && surveys[m.id].isExport }
-	var withExports []*input
+	c.copies.hasJournals = slices.ContainsFunc(all, func(s *survey) bool { return s.isJournal })
+	isReadLast := func(m member) bool {
+		return surveys[m.id] != nil && (surveys[m.id].isExport || surveys[m.id].isJournal)
+	}
+	var readAgain []*input
 	for _, in := range inputs {
 		in.walkMembers(ctx, c.reportProgress, func(m member) bool {
-			if isExport(m) {
-				withExports = append(withExports, in)
+			if isReadLast(m) {
+				readAgain = append(readAgain, in)
 				return true
 			}
 			return c.addMember(ctx, m, surveys[m.id])
 		})
 	}
-	for _, in := range slices.Compact(withExports) {
+	for _, in := range slices.Compact(readAgain) {
 		in.walkMembers(ctx, c.reportProgress, func(m member) bool {
-			return !isExport(m) || c.addMember(ctx, m, surveys[m.id])
+			return !isReadLast(m) || c.addMember(ctx, m, surveys[m.id])
 		})
 	}
 	c.copies.records = nil // the later steps need the memory
@@ -165,7 +141,7 @@ func (c *checker) readInputs(ctx context.Context, inputs []*input) {
 
 func (c *checker) reportProgress(bytesRead int) {
 	c.bytesRead += int64(bytesRead)
-	if c.cfg.Progress != nil {
+	if c.cfg.Progress != nil && c.bytesSeen > 0 {
 		c.cfg.Progress(min(c.bytesRead, c.bytesSeen), c.bytesSeen)
 	}
 }
@@ -189,14 +165,14 @@ func (c *checker) addMember(ctx context.Context, m member, s *survey) bool {
 	case evidencefile.InventoryName:
 		f.err = c.readInventory(f, m.content)
 	default:
-		f.err = c.readMember(ctx, f, m.content)
+		f.err = c.readMember(ctx, f, m)
 	}
 	return !errors.Is(f.err, logfile.ErrTooLarge)
 }
 
 // readMember reads one unpacked file in the format that its content shows.
-func (c *checker) readMember(ctx context.Context, f *fileState, member io.Reader) error {
-	in := bufio.NewReader(member)
+func (c *checker) readMember(ctx context.Context, f *fileState, m member) error {
+	in := bufio.NewReader(m.content)
 	head, _ := in.Peek(8) // an error recurs on the next read
 	if evtx.Is(head) {
 		f.kind = kindEVTX
@@ -210,6 +186,14 @@ func (c *checker) readMember(ctx context.Context, f *fileState, member io.Reader
 		}
 		f.kind = kindCapture
 		return c.readCapture(ctx, sink, in)
+	}
+	switch {
+	case f.survey.isJournal:
+		f.kind = kindLog
+		return c.readJournal(ctx, sink, m.id.input, in)
+	case f.survey.isHistory:
+		f.kind = kindLog
+		return c.readHistory(sink, in)
 	}
 	f.guess = c.guesser.guessFor(f.survey)
 	faults, err := c.logReader.ReadLog(f.name, in, f.guess.newClock(f.survey), sink.Event)
@@ -270,7 +254,7 @@ func (c *checker) newJob(f *fileState) *job {
 	j.file = f
 	j.chunk = j.chunk[:0]
 	j.events.Reset()
-	j.isInventory = f != nil && f.kind == kindInventory
+	j.isInventory = f != nil && (f.kind == kindInventory || f.survey.isHistory)
 	j.hasContext = false
 	return j
 }

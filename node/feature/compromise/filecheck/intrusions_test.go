@@ -71,7 +71,7 @@ func TestReportBeginsWithAnswersAndDecodesCommands(t *testing.T) {
 		t.Fatal(err)
 	}
 	rest := page.String()
-	for _, text := range []string{"域控制器", "怎么进来的", "krbtgt", "进程树", "downloadstring(http://203.0.113.40/a)", "时间线"} {
+	for _, text := range []string{"域控制器", "怎么进来的", "krbtgt", "入侵痕迹", "进程树", "DownloadString(&#39;http://203.0.113.40/a&#39;)", "时间线"} {
 		_, after, found := strings.Cut(rest, text)
 		if !found {
 			t.Fatalf("%q is missing or out of order in\n%s", text, &page)

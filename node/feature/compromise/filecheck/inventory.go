@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/hostmap"
+	"fengsui/analyze/program"
 	"fengsui/capture/event"
 	"fengsui/node/feature/compromise/evidencefile"
 	"fengsui/node/siem/offline/logreader"
@@ -21,7 +22,17 @@ import (
 const (
 	fieldItemKind = "fengsui.inventory.kind"
 	fieldItemText = "fengsui.inventory.text"
+	fieldItemName = "fengsui.inventory.name"
 	fieldItemAge  = "fengsui.inventory.age_days" // absent if the item has no time
+
+	fieldItemPlace      = "fengsui.inventory.place"
+	fieldItemProgram    = "fengsui.inventory.program"
+	fieldItemProvenance = "fengsui.inventory.provenance"
+	fieldItemPackage    = "fengsui.inventory.package"
+	fieldItemSigner     = "fengsui.inventory.signer"
+	fieldItemFolder     = "fengsui.inventory.folder" // the class of the program's folder
+	fieldItemIsBinary   = "fengsui.inventory.binary"
+	fieldItemVia        = "fengsui.inventory.via" // the last file on the way to the program
 )
 
 const webShellTechnique = "T1505.003"
@@ -67,6 +78,17 @@ func (c *checker) readInventory(f *fileState, in io.Reader) error {
 func addItemFields(e *event.Event, item evidencefile.Item, machine evidencefile.Machine) {
 	e.Str(e.Name(fieldItemKind), cmp.Or(string(item.Kind), "other"))
 	e.Str(e.Name(fieldItemText), item.Describe())
+	e.Str(e.Name(fieldItemName), nameItem(item))
+	e.Str(e.Name(fieldItemPlace), item.Place)
+	e.Str(e.Name(fieldItemProgram), item.Program)
+	e.Str(e.Name(fieldItemProvenance), string(item.Provenance))
+	e.Str(e.Name(fieldItemPackage), item.Package)
+	e.Str(e.Name(fieldItemSigner), item.Signer)
+	e.Str(e.Name(fieldItemFolder), string(program.FolderOf(item.Program)))
+	e.Bool(e.Name(fieldItemIsBinary), item.IsBinary)
+	if len(item.Via) > 0 {
+		e.Str(e.Name(fieldItemVia), item.Via[len(item.Via)-1])
+	}
 	if !item.Time.IsZero() {
 		e.Uint(e.Name(fieldItemAge), uint64(machine.Collected.Sub(machine.TimeOf(item))/oneDay))
 	}
@@ -123,6 +145,8 @@ func newFileAlert(e *event.Event) *alert.Alert {
 	// A file shows that somebody could write there, but not that it has been used.
 	if technique == webShellTechnique && level == alert.Critical {
 		a.SetLabel(evidence.Label, evidence.Proof{Kind: evidence.WebShell, Victim: evidence.Suspicious}.String())
+	} else if level == alert.Critical && e.TextOf(fieldItemKind) != string(evidencefile.Finding) {
+		a.SetLabel(evidence.Label, evidence.Proof{Kind: evidence.Backdoor, Victim: evidence.Suspicious}.String())
 	}
 	return a
 }

@@ -52,7 +52,7 @@ type machines struct {
 
 // noteJob records the file of a job, and returns its folder.
 func (m *machines) noteJob(j *job) string {
-	folder := folderOf(j.file.name)
+	folder := j.file.machineFolder()
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.folderByJob == nil {

@@ -18,7 +18,7 @@ import (
 // observeLog adds a log that is described as "PATH KIND EVENT…". An event is HOST@MINUTE, or HOST@MINUTE#RECORD.
 func observeLog(table *sourceTable, description string) {
 	words := strings.Fields(description)
-	table.startJob()
+	table.startJob(&fileState{})
 	for _, word := range words[2:] {
 		host, numbers, _ := strings.Cut(word, "@")
 		var minute, record int

@@ -16,8 +16,30 @@ type input struct {
 	name     string
 	size     int64
 	modified time.Time   // zero if it is not known
-	content  io.ReaderAt // if it is nil, name is a path
+	content  io.ReaderAt // if it is nil, the file is opened by its path
+	path     string
+
+	copyName   string // the folder of the copied machine to which it belongs, if any
+	isOptional bool   // it lies in a copy, and only its name or its place suggests that it is a log
+	lacksZone  bool   // it is the evidence of a copy whose time zone is not known
 }
+
+// open returns the content, and the function that closes it. onRead is told of the bytes that are read.
+func (in *input) open(ctx context.Context, onRead func(n int)) (*io.SectionReader, func(), error) {
+	content := in.content
+	closeInput := func() {}
+	if content == nil {
+		file, err := os.Open(in.path)
+		if err != nil {
+			return nil, nil, err
+		}
+		content = file
+		closeInput = func() { _ = file.Close() } // nothing was written
+	}
+	return io.NewSectionReader(progressReader{ctx, content, onRead}, 0, in.size), closeInput, nil
+}
+
+func (in *input) isVolume() bool { return volumeName.MatchString(in.name) || in.isLastZipVolume() }
 
 // member is a file in an archive, or an input that is no archive.
 type member struct {
@@ -36,21 +58,17 @@ type memberID struct {
 
 // walkMembers calls visit for each member, until visit returns false. onRead is told of the bytes read from the input.
 func (in *input) walkMembers(ctx context.Context, onRead func(n int), visit func(member) bool) {
-	if volumeName.MatchString(in.name) || in.isLastZipVolume() {
+	if in.isVolume() {
 		visit(member{name: in.name, err: errVolume})
 		return
 	}
-	content := in.content
-	if content == nil {
-		file, err := os.Open(in.name)
-		if err != nil {
-			visit(member{name: in.name, err: err})
-			return
-		}
-		defer file.Close()
-		content = file
+	content, closeInput, err := in.open(ctx, onRead)
+	if err != nil {
+		visit(member{name: in.name, err: err})
+		return
 	}
-	archive := logfile.NewArchive(io.NewSectionReader(progressReader{ctx, content, onRead}, 0, in.size))
+	defer closeInput()
+	archive := logfile.NewArchive(content)
 	archive.MaxBytes = in.maxUnpackedBytes()
 	archive.Formats = archiveFormats
 	lastError := ""

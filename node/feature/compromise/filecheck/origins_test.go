@@ -40,7 +40,7 @@ func TestOriginsInModelWrittenLogs(t *testing.T) {
 	}
 }
 
-// "make e2e-audit" records these logs.
+// "make e2e NAME=audit" records these logs.
 func TestOriginsInRecordingsOfDebian(t *testing.T) {
 	const folder = "../../../../analyze/builtin/logrules/testdata/audit"
 	for scenes, rule := range map[string]string{

@@ -10,6 +10,7 @@ import (
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/process"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/fact"
 )
 
 //go:embed report.html
@@ -36,6 +37,7 @@ func (r *CheckResult) WriteReport(w io.Writer, lang, version string, at time.Tim
 		"plain":  usertext.EscapeControls,
 		"host":   func(name string) string { return show(HostLabel(name)) },
 		"advice": func(rule string) string { return show(advice[rule]) },
+		"fact":   func(f fact.Fact) string { return show(Text(f.Describe())) },
 		"time":   FormatTime,
 		"role":   func(role process.Role) string { return show(compromise.RoleName(role)) },
 	}).Parse(reportTemplate)

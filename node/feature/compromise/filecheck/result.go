@@ -2,6 +2,7 @@ package filecheck
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"time"
@@ -10,6 +11,8 @@ import (
 	"fengsui/analyze/hostmap"
 	"fengsui/analyze/process"
 	"fengsui/node/feature/compromise"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/soc/triage"
 )
@@ -23,6 +26,7 @@ type CheckResult struct {
 	Summary  Text             `json:"summary" doc:"the answer in one sentence"`
 	Basis    Text             `json:"basis" doc:"what was read, and how far the answer can be trusted"`
 	Complete bool             `json:"complete" doc:"everything was read and understood"`
+	HasGaps  bool             `json:"gaps,omitempty" doc:"rules need some of what was not read or understood"`
 	Events   uint64           `json:"events"`
 	Copies   uint64           `json:"copies,omitempty" doc:"records that were left out, because they had been read before"`
 	Hosts    []CheckedHost    `json:"hosts" doc:"the most urgent first"`
@@ -36,7 +40,7 @@ type CheckResult struct {
 type CheckedHost struct {
 	Host      string               `json:"host" doc:"its name, its address or unnamed-host; a clone has its folder too"`
 	Certainty compromise.Certainty `json:"certainty,omitempty" enum:"compromised,highly_suspect,suspect" doc:"absent without evidence"`
-	Undecided bool                 `json:"undecided,omitempty" doc:"nothing was found, but the check is incomplete"`
+	Undecided bool                 `json:"undecided,omitempty" doc:"nothing was found, but its check is incomplete"`
 	Threats   []Text               `json:"threats"`
 	Reasons   []CheckReason        `json:"reasons"`
 	Events    uint64               `json:"events" doc:"in its own logs"`
@@ -52,18 +56,30 @@ type CheckedHost struct {
 	Remarks     []Text            `json:"remarks,omitempty" doc:"how it was identified, and what is uncertain about that"`
 	key         string            // that of its [hostmap.Host]
 
+	FullName   string          `json:"full_name,omitempty" doc:"with its domain; or else its address"`
+	Evidence   string          `json:"evidence,omitempty" doc:"the file of its entry among the machines"`
+	Complete   bool            `json:"complete" doc:"all of its sources that rules need were examined"`
+	Coverage   Text            `json:"coverage,omitzero" doc:"the same in words, with the numbers of sources"`
+	Sources    []CheckedSource `json:"sources,omitempty" doc:"what was examined and what was not, the gaps first"`
+	logSources []*logSource
+
 	// The story is that of the host's page on a node. Only the 100 most urgent hosts have one.
 	Addresses []string                  `json:"addresses,omitempty"`
 	Role      process.Role              `json:"role,omitempty" enum:"domain_controller,gateway,dns,mail,database,web_server,workstation"`
 	Answers   []compromise.Answer       `json:"answers,omitempty" doc:"the way in, the accounts, persistence, the spread and the first step"`
 	Processes []compromise.StoryProcess `json:"processes,omitempty" doc:"the process tree, each parent before its children"`
 	Next      []compromise.NextAct      `json:"next,omitempty" doc:"what to do, in order"`
+
+	Facts        []fact.Fact `json:"facts,omitempty" doc:"documents, pages, files, servers, tasks and accounts, the earliest first"`
+	FactsPartial bool        `json:"facts_partial,omitempty" doc:"the host has more facts, processes or events than are kept"`
 }
 
 // CheckReason is one reason for a verdict.
 type CheckReason struct {
 	Strength evidence.Strength `json:"strength" enum:"suspicious,conclusive"`
 	Text     Text              `json:"text"`
+	Finding  *CheckFinding     `json:"finding,omitempty" doc:"absent if the reason sums up others"`
+	group    triage.ID
 }
 
 // CheckDetection stands for all alerts of one detection on one host. Proves is the strength of its evidence of a
@@ -113,8 +129,8 @@ type CheckedFile struct {
 	Guesses []Text `json:"guesses,omitempty" doc:"what was guessed about it, and why"`
 }
 
-func (c *checker) buildResult() CheckResult {
-	hosts := c.listHosts()
+func (c *checker) buildResult(ctx context.Context) CheckResult {
+	hosts := c.listHosts(ctx)
 	result := CheckResult{Hosts: hosts, Timeline: c.listTimeline(hosts), Files: []CheckedFile{}}
 	if c.findings.dropped > 0 {
 		c.problems = append(c.problems,
@@ -126,7 +142,7 @@ func (c *checker) buildResult() CheckResult {
 		file := f.describe()
 		result.Files = append(result.Files, file)
 		result.Events += file.Events
-		result.Complete = result.Complete && len(file.Problems) == 0
+		result.Complete = result.Complete && (len(file.Problems) == 0 || f.isOptional())
 	}
 	for _, machine := range c.evidence {
 		result.Machines = append(result.Machines, *machine)
@@ -134,6 +150,9 @@ func (c *checker) buildResult() CheckResult {
 	// Empty files are the usual trace of a failed export.
 	result.Complete = result.Complete && result.Events > 0
 	result.markEmptyFiles()
+	c.addFindings(result.Hosts)
+	c.addCoverage(&result)
+	result.Complete = result.Complete && !result.HasGaps
 	result.Summary = result.summarize()
 	result.Basis = result.describeBasis()
 	c.addCaveats(&result)
@@ -189,7 +208,7 @@ func (c *checker) listTimeline(hosts []CheckedHost) []CheckDetection {
 }
 
 // assessHosts computes the hosts' verdicts from the groups of alerts that the check has collected.
-func (c *checker) assessHosts() []compromise.Assessment {
+func (c *checker) assessHosts(ctx context.Context) []compromise.Assessment {
 	groups := c.findings.groupList
 	for _, g := range groups {
 		g.ID = g.ComputeID()
@@ -197,7 +216,9 @@ func (c *checker) assessHosts() []compromise.Assessment {
 	slices.SortStableFunc(groups, func(a, b *triage.Group) int {
 		return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.ID, b.ID))
 	})
-	return compromise.Assess(groups, c.machines.model)
+	return compromise.Assess(groups, c.machines.model, func(requests []*compromise.TraceRequest) []trace.Trace {
+		return c.readTraces(ctx, requests)
+	})
 }
 
 // addStory copies the verdict and the story of a host. A check has no alert groups that a person could open or act on.
@@ -209,11 +230,16 @@ func (h *CheckedHost) addStory(story *compromise.HostStory) {
 		h.Threats = append(h.Threats, threat.Name)
 	}
 	for _, reason := range story.Reasons {
-		h.Reasons = append(h.Reasons, CheckReason{Strength: reason.Strength, Text: reason.Text})
+		h.Reasons = append(h.Reasons, CheckReason{Strength: reason.Strength, Text: reason.Text, group: reason.Group})
 	}
 	for _, answer := range story.Answers {
 		answer.Groups = nil
 		h.Answers = append(h.Answers, answer)
+	}
+	h.FactsPartial = story.FactsPartial
+	for _, f := range story.Facts {
+		f.Group = ""
+		h.Facts = append(h.Facts, f)
 	}
 	for _, p := range story.Processes {
 		p.Groups = nil
@@ -255,7 +281,12 @@ func (r *CheckResult) describeBasis() Text {
 		ZH: fmt.Sprintf("共 %d 个文件，%d 条事件。", len(r.Files), r.Events),
 		EN: fmt.Sprintf("Files: %d. Events: %d.", len(r.Files), r.Events),
 	}
-	if !r.Complete && !r.HasOnlyEmptyFiles() {
+	switch {
+	case r.Complete, r.HasOnlyEmptyFiles():
+	case !r.HasGaps:
+		basis.ZH += "部分内容未能读取或识别，但规则不依赖这些内容。"
+		basis.EN += " Some input was not read or not understood, but no rule needs it."
+	default:
 		basis.ZH += "部分内容未能读取或识别，结果不完整。"
 		basis.EN += " The result is incomplete, because some input was not read or not understood."
 	}

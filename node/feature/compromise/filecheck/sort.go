@@ -52,22 +52,36 @@ func createScratchFile(dir string) (*os.File, error) {
 
 // write stores a run, and returns a reader of it.
 func (s *runStore) write(run []byte) (io.Reader, error) {
+	return s.appendFile(func(w io.Writer) error {
+		_, err := w.Write(run)
+		return err
+	})
+}
+
+// appendFile stores what write produces in one piece, and returns it even with an error. Runs have to wait meanwhile.
+func (s *runStore) appendFile(write func(io.Writer) error) (*io.SectionReader, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.size+int64(len(run)) > maxScratchBytes {
-		return nil, fmt.Errorf("they take more than %d GiB; check fewer files at once", maxScratchBytes>>30)
+	start := s.size
+	err := write(lockedStore{s})
+	return io.NewSectionReader(s.file, start, s.size-start), err
+}
+
+// lockedStore appends to a runStore whose lock is held.
+type lockedStore struct{ *runStore }
+
+func (s lockedStore) Write(p []byte) (n int, err error) {
+	if s.size+int64(len(p)) > maxScratchBytes {
+		return 0, fmt.Errorf("they take more than %d GiB; check fewer files at once", maxScratchBytes>>30)
 	}
 	if s.file == nil {
-		file, err := createScratchFile(s.dir)
-		if err != nil {
-			return nil, err
+		if s.file, err = createScratchFile(s.dir); err != nil {
+			return 0, err
 		}
-		s.file = file
 	}
-	start := s.size
-	n, err := s.file.Write(run)
+	n, err = s.file.Write(p)
 	s.size += int64(n)
-	return io.NewSectionReader(s.file, start, int64(n)), err
+	return n, err
 }
 
 func (s *runStore) close() {

@@ -6,14 +6,18 @@ import (
 	"context"
 	"encoding/json"
 	"io"
+	"path"
+	"path/filepath"
 	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/capture/logs"
+	"fengsui/capture/logs/journalfile"
 	"fengsui/capture/logs/logfile"
 	"fengsui/capture/windows/textlog"
 	"fengsui/internal/timeutil"
+	"fengsui/node/feature/compromise/collect/shellhistory"
 	"fengsui/node/feature/compromise/evidencefile"
 )
 
@@ -25,12 +29,18 @@ const (
 // survey holds what a quick first reading of a member has found. The second reading, which applies the detections,
 // needs it before the first line.
 type survey struct {
+	input    *input
 	name     string
 	folder   string // see originalFolder
 	modified time.Time
 
 	manifest    *evidencefile.Manifest // if it is the manifest of an evidence file
 	manifestErr error
+
+	// These are set if it belongs to an evidence file or to the copy of a machine.
+	host, machineFolder string
+
+	isJournal, isHistory bool
 
 	isExport bool   // it is a text export of a Windows event log
 	computer string // the computer of such an export, if the export does not name it
@@ -91,12 +101,40 @@ func surveyInputs(ctx context.Context, inputs []*input) ([]*survey, map[memberID
 			return visits < maxFiles
 		})
 	}
+	assignToManifests(all)
 	return all, byID
+}
+
+// assignToManifests keeps the logs that the collector has found with their machine, in whichever folders they lie.
+func assignToManifests(all []*survey) {
+	manifests := map[string]*survey{}
+	for _, s := range all {
+		if s.manifest != nil {
+			manifests[directoryOf(s.name)] = s
+		}
+	}
+	for _, s := range all {
+		owner := manifests[filepath.ToSlash(decodeName(s.input.copyName))]
+		for folder := directoryOf(s.name); owner == nil && folder != path.Dir(folder); folder = path.Dir(folder) {
+			if path.Base(folder) == "logs" {
+				owner = manifests[path.Dir(folder)]
+			}
+		}
+		// A further log may be one that the machine has received from another.
+		if owner == nil || s.input.isOptional && addressInName.MatchString(strings.TrimPrefix(directoryOf(s.name), directoryOf(owner.name))) {
+			continue
+		}
+		s.host = owner.manifest.Host
+		s.machineFolder = folderOf(shorten(owner.name))
+		s.folder = owner.folder
+	}
 }
 
 func newSurvey(m member) *survey {
 	name := decodeName(m.name)
-	return &survey{name: name, folder: originalFolder(folderOf(name)), modified: m.modified}
+	s := &survey{input: m.id.input, name: name, folder: originalFolder(folderOf(name)), modified: m.modified}
+	s.isHistory = shellhistory.IsHistory(fileNameOf(name))
+	return s
 }
 
 func (s *survey) read(content io.Reader) {
@@ -108,7 +146,13 @@ func (s *survey) read(content io.Reader) {
 		}
 		return
 	}
-	text, err := logfile.Unpack(content)
+	raw := bufio.NewReader(content)
+	signature, _ := raw.Peek(headBytes)
+	s.isJournal = journalfile.Is(signature)
+	if s.isJournal || s.isHistory {
+		return
+	}
+	text, err := logfile.Unpack(raw)
 	if err != nil {
 		return
 	}

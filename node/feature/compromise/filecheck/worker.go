@@ -3,9 +3,11 @@ package filecheck
 import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
+	"fengsui/analyze/evidence"
 	"fengsui/analyze/process"
 	"fengsui/analyze/sigma"
 	"fengsui/capture/event"
+	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/siem/offline/logreader"
 )
 
@@ -36,7 +38,7 @@ type worker struct {
 	isForScenario func(*event.Event) bool
 
 	// These sort the collected events in a temporary file, from which they are later replayed in time order.
-	forProcesses, forCorrelations, forScenarios sorter
+	forProcesses, forCorrelations, forScenarios, forFacts sorter
 
 	sources sourceTable
 	folder  string // of the job's file
@@ -62,6 +64,7 @@ func (c *checker) newWorker() (*worker, error) {
 		isForScenario:   c.scenarios.NewFilter(),
 		forProcesses:    sorter{store: c.runs, maxBytes: maxRunBytes},
 		forCorrelations: sorter{store: c.runs, maxBytes: maxRunBytes},
+		forFacts:        sorter{store: c.factRuns, maxBytes: maxRunBytes},
 		forScenarios:    sorter{store: c.runs, maxBytes: maxRunBytes},
 	}
 	// Create this worker's evaluator for web attacks, which passes its alerts to the callback.
@@ -96,7 +99,14 @@ func (w *worker) run() {
 }
 
 func (w *worker) raise(a *alert.Alert, e *event.Event) {
-	w.alerts = append(w.alerts, w.checker.findings.prepare(a, e))
+	raised := w.checker.findings.prepare(a, e)
+	if e != nil && isHistory(e) && !weighHistory(raised) {
+		return
+	}
+	w.alerts = append(w.alerts, raised)
+	if e != nil && !w.job.hasContext && raised.group.Proof.Victim != evidence.None {
+		w.forFacts.add(e)
+	}
 }
 
 // readEvent handles an event when it is read from its file.
@@ -105,7 +115,7 @@ func (w *worker) readEvent(e *event.Event) {
 	e.Sequence = w.job.number<<jobShift | w.position
 	if w.position == 1 {
 		w.folder = w.checker.machines.noteJob(w.job)
-		w.sources.startJob()
+		w.sources.startJob(w.job.file)
 	}
 	if w.job.isInventory {
 		w.sources.observeItem(e, w.folder)
@@ -121,9 +131,12 @@ func (w *worker) readEvent(e *event.Event) {
 	}
 	if process.NeedsOrder(e) {
 		w.forProcesses.add(e)
-	} else {
-		w.evaluateEvent(e)
+		return
 	}
+	if trace.IsRelevant(e) {
+		w.forFacts.add(e)
+	}
+	w.evaluateEvent(e)
 }
 
 // hasAssignedAddress reports whether a DHCP or VPN server may have logged a lease.
@@ -161,8 +174,8 @@ func (w *worker) evaluateEvent(e *event.Event) {
 		w.indicators.Event(e)
 	}
 	isForScenario := w.isForScenario(e)
-	// The time of an item is that of any change to its file or key, so it would make sequences by chance.
-	if !isForCorrelation && !isForScenario || isInventory(e) {
+	// The time of an item or a history is that of any change to its file or key, so it would make sequences by chance.
+	if !isForCorrelation && !isForScenario || isInventory(e) || isHistory(e) {
 		return
 	}
 	if e.Time == 0 {

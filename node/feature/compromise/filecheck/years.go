@@ -241,7 +241,7 @@ func (g *guesser) findClues(members []*survey) *machineClues {
 				clues.latestReason = reasonFromLog(s)
 			}
 		}
-		if s.manifest != nil {
+		if s.manifest != nil && !s.input.lacksZone {
 			_, offset := s.manifest.Collected.Zone()
 			offerZone(byManifest, offset, Text{ZH: "依据采集时本机的时区", EN: "from the machine's own setting"})
 		}

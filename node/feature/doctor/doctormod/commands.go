@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/feature/doctor"
 	"fengsui/node/feature/remotemgmt/remotemgmtmod"
@@ -204,8 +205,12 @@ func (r doctorRun) verify(name string) error {
 		return fmt.Errorf("%s: %w", name, err)
 	}
 	if *r.flags.JSON {
-		return command.PrintJSON(r.Stdout, s)
+		return command.PrintJSON(r.Stdout, struct {
+			doctor.Signature
+			CheckedWith string `json:"checked_with"`
+		}{s, crosscheck.Libraries})
 	}
 	r.Printf("%s was signed by %s at %s, under the root %s\n", name, s.Site, command.FormatTime(s.At), s.Root)
+	r.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	return nil
 }

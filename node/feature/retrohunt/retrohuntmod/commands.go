@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
+	"fengsui/node/feature/compromise/compromisemod"
 	"fengsui/node/feature/retrohunt"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/searchrule"
@@ -107,7 +108,7 @@ func sigmaHuntCommand() command.Command {
 				if result.Noisy {
 					defer f.Notef("the rule would be noisy: narrow it before you issue it\n")
 				}
-				return printHunt(f, result)
+				return printHunt(f, compromisemod.NewSiteNames(ctx, c), result)
 			}
 		})
 }
@@ -128,7 +129,7 @@ func intelHuntCommand() command.Command {
 				if err != nil {
 					return err
 				}
-				return printHunt(f, result)
+				return printHunt(f, compromisemod.NewSiteNames(ctx, c), result)
 			}
 		})
 }
@@ -144,13 +145,16 @@ func declareHuntFlags(f *command.Flags) *HuntOptions {
 }
 
 // printHunt prints a line for each site, and fails the command if the result is incomplete.
-func printHunt(f *command.Flags, result retrohunt.RetroHunt) error {
+func printHunt(f *command.Flags, sites compromisemod.SiteNames, result retrohunt.RetroHunt) error {
 	var err error
 	if *f.JSON {
 		err = command.PrintJSON(f.Env.Stdout, result)
 	} else {
 		err = command.PrintAll(f, result.Sites, []string{"site", "status", "hits", "unchecked", "days…"}, siteRow)
 		f.Notef("%d hits from %s to %s\n", result.Hits, command.FormatTime(result.Since), command.FormatTime(result.Until))
+		for _, host := range result.Hosts {
+			f.Notef("%s\n", compromisemod.FormatMatch(sites, host))
+		}
 		for _, site := range result.Sites {
 			if site.Reason != "" {
 				f.Notef("%s: %s\n", site.Site, f.Env.Message(site.Reason))

@@ -1,24 +1,41 @@
-// Package retrohuntmod is the module that makes rules from searches, issues them, and runs rules and indicators over
-// stored events.
+// Package retrohuntmod is the module that makes rules from searches, issues them, and runs rules, indicators and
+// the facts of intrusions over stored events.
 package retrohuntmod
 
 import (
+	"fengsui/node/feature/compromise/compromisemod"
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/retrohunt/prevalence"
+	"fengsui/node/feature/threatintel/threatintelmod"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/tree"
+	"fengsui/node/soc/triage/triagemod"
 )
 
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	policy *policymod.Module
-	search *searchmod.Module
+	policy      *policymod.Module
+	search      *searchmod.Module
+	tree        *tree.Tree
+	triage      *triagemod.Module
+	intel       *threatintelmod.Module
+	compromised *compromisemod.Module
+
+	Prevalence *prevalence.Service
 }
 
 // New returns the module, not yet open.
-func New(policy *policymod.Module, search *searchmod.Module) *Module {
-	return &Module{policy: policy, search: search}
+func New(
+	siteTree *tree.Tree, policy *policymod.Module, search *searchmod.Module, triage *triagemod.Module,
+	intel *threatintelmod.Module, compromised *compromisemod.Module,
+) *Module {
+	m := &Module{tree: siteTree, policy: policy, search: search, triage: triage, intel: intel, compromised: compromised}
+	compromised.Hooks.FindPrevalence = func(key fact.Key) (fact.Prevalence, bool) { return m.Prevalence.Find(key) }
+	return m
 }
 
 // Spec implements module.Module.
@@ -28,10 +45,10 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	return nil
+	return m.openPrevalence()
 }
 
 func commands() []command.Command {
 	// The number is the position of these commands in the help.
-	return command.WithOrder(205, sigmaFromSearchCommand(), sigmaListCommand(), sigmaHuntCommand(), intelHuntCommand())
+	return command.WithOrder(205, sigmaFromSearchCommand(), sigmaListCommand(), sigmaHuntCommand(), intelHuntCommand(), huntNoticeCommand())
 }

@@ -129,6 +129,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	}
 	m.openSharing(cfg, decisions)
 	m.Limits.Watch(limits.IntelMemory, m.Service.Memory)
+	m.Limits.WatchFixed(m.Service.ListHuntLimits)
 	// A claim is one source's statement about an indicator. A sighting is a match of an indicator in an event.
 	m.Gauge("fengsui_intel_claims", "Claims of the library that are in memory.", m.Service.Claims)
 	m.Gauge("fengsui_intel_bytes", "Memory that they take.", m.Service.Bytes)

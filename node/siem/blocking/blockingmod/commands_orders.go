@@ -85,7 +85,7 @@ With --site, an order for a wider scope ends only at that site and below it; wit
 				}
 				result, err := LiftOrders.Call(ctx, c, api.BodyOf(*r))
 				if err == nil {
-					err = awaitSites(ctx, f, c, result.Orders)
+					err = AwaitSites(ctx, f, c, result.Orders)
 				}
 				return presentResult(f, result, err)
 			}
@@ -97,12 +97,17 @@ With --site, an order for a wider scope ends only at that site and below it; wit
 func RunOrder(ctx context.Context, f *command.Flags, c *api.Client, r blocking.OrderRequest) error {
 	result, err := GiveOrder.Call(ctx, c, api.BodyOf(r))
 	if err == nil {
-		err = awaitSites(ctx, f, c, result.Orders)
+		err = AwaitSites(ctx, f, c, result.Orders)
 	}
 	if err := presentResult(f, result, err); err != nil {
 		return err
 	}
-	for _, o := range result.Orders {
+	return CheckInForce(result.Orders)
+}
+
+// CheckInForce fails if an order is neither in force nor on its way anywhere, or has failed at a site.
+func CheckInForce(list []orders.Status) error {
+	for _, o := range list {
 		if o.State == blockstate.Failed || o.State == blockstate.Unused {
 			return errors.New("the order is stored, but is not in force at every site")
 		}
@@ -110,8 +115,8 @@ func RunOrder(ctx context.Context, f *command.Flags, c *api.Client, r blocking.O
 	return nil
 }
 
-// awaitSites updates the orders until no site that is online has yet to answer, or the time is up.
-func awaitSites(ctx context.Context, f *command.Flags, c *api.Client, list []orders.Status) error {
+// AwaitSites updates the orders until no site that is online has yet to answer, or the time is up.
+func AwaitSites(ctx context.Context, f *command.Flags, c *api.Client, list []orders.Status) error {
 	tree, _ := c.Topology(ctx) // without the right to see the tree, nothing is awaited
 	isAwaited := func(o orders.Status) bool {
 		if slices.ContainsFunc(o.Lifting, func(site identity.Site) bool { return tree.Find(site.String()).CanBeAsked() }) {

@@ -1,4 +1,4 @@
-// Package e2e_test plays the senders of logs that Debian has against a node: `make e2e-logs`.
+// Package e2e_test plays the senders of logs that Debian has against a node: `make e2e NAME=logs`.
 package e2e_test
 
 import (
@@ -32,7 +32,7 @@ func program(t *testing.T) string {
 	t.Helper()
 	binary := os.Getenv("E2E_BINARY")
 	if binary == "" {
-		t.Skip("`make e2e-logs` names the program to play against")
+		t.Skip("`make e2e NAME=logs` names the program to play against")
 	}
 	return binary
 }

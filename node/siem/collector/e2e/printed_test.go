@@ -165,7 +165,7 @@ func TestPrintedSenders(t *testing.T) {
 func TestPrintedPythonClients(t *testing.T) {
 	prefix := os.Getenv("E2E_CONDA")
 	if prefix == "" {
-		t.Skip("`make e2e-senders` names the folder for the clients")
+		t.Skip("`make e2e NAME=senders` names the folder for the clients")
 	}
 	python := filepath.Join(prefix, "bin", "python")
 	if _, err := os.Stat(python); err != nil {

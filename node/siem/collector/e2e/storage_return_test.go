@@ -13,7 +13,7 @@ import (
 func TestMeasureReturnOfAStorageNode(t *testing.T) {
 	lines, err := strconv.Atoi(os.Getenv("STORAGE_EVENTS"))
 	if err != nil {
-		t.Skip("a measurement: make bench-storage-return")
+		t.Skip("a measurement: make bench NAME=storage-return")
 	}
 	s := newStorageSite(t, 1)
 	s.useStorage(s.addresses, nil)

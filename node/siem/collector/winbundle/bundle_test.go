@@ -183,7 +183,7 @@ func runPowerShell(t *testing.T, test string, files map[string]string) []byte {
 	testenv.System(t, "PowerShell")
 	program := os.Getenv("E2E_PWSH")
 	if program == "" {
-		t.Skip("needs PowerShell (make e2e-powershell)")
+		t.Skip("needs PowerShell (make e2e NAME=powershell)")
 	}
 	cmd := exec.CommandContext(t.Context(), program, "-NoProfile", "-NonInteractive", "-File", "testdata/"+test,
 		writeFile(t, ScriptName, files[ScriptName]))

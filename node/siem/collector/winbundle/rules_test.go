@@ -51,7 +51,7 @@ var (
 		1006: "Defender", 1008: "Defender", 1015: "Defender", 1116: "Defender", 1118: "Defender", 1119: "Defender",
 		1121: "Defender", 5001: "Defender", 5007: "Defender", 5013: "Defender",
 		1007: "Defender", 1117: "Defender", 1126: "Defender", 1127: "Defender", 5010: "Defender", 5012: "Defender",
-		1122: "Defender", 1123: "Defender", 4100: "Windows-PowerShell/",
+		1122: "Defender", 1123: "Defender", 4100: "Windows-PowerShell/", 20: "Sysmon",
 		229: "Application", 15121: "Application", 15153: "Application", 15281: "Application",
 		1149: "RemoteConnectionManager", 7045: "System", 15457: "Application", 18470: "Application", 33205: "Application",
 	}

@@ -54,7 +54,7 @@ type benchResult struct {
 	Heap                          [12]uint64 // live bytes after each repeat, as far as there were
 }
 
-// TestBenchPackets measures packets a second, as make bench-packets prints them, and writes docs/bench-packets.md when
+// TestBenchPackets measures packets a second, as make bench NAME=packets prints them, and writes docs/bench-packets.md when
 // BENCH_WRITE is set. Each figure comes out of a process of its own, so that the resident size means something.
 // BENCH_PCAP names the capture and BENCH_MIX a second one, BENCH_ONLY picks rows by prefix, and ROUNDS says how often
 // each is measured.
@@ -77,7 +77,7 @@ func TestBenchPackets(t *testing.T) {
 	}
 	pcap := os.Getenv("BENCH_PCAP")
 	if pcap == "" {
-		t.Skip("BENCH_PCAP is not set: make bench-packets sets it")
+		t.Skip("BENCH_PCAP is not set: make bench NAME=packets sets it")
 	}
 	pcap, err := filepath.Abs(pcap)
 	if err != nil {

@@ -167,7 +167,8 @@ func benchReport(t *testing.T, pcap string) error {
 	var doc strings.Builder
 	cpu, _ := exec.CommandContext(t.Context(), "sh", "-c", "grep -m1 'model name' /proc/cpuinfo | cut -d: -f2").Output()
 	fmt.Fprintf(&doc,
-		"# Packets a second\n\nWritten by `make bench-packets`. Figures are the median and the range of %d rounds, in which the runs take turns.\n\n"+
+		"# Packets a second\n\nWritten by `make bench NAME=packets`. "+
+			"Figures are the median and the range of %d rounds, in which the runs take turns.\n\n"+
 			"- machine:%s, %d cores, %s/%s, %s\n- rules: %s%s\n\n%s", rounds,
 		strings.TrimRight(string(cpu), "\n"), runtime.NumCPU(), runtime.GOOS, runtime.GOARCH, runtime.Version(),
 		filepath.Base(rulesetFile), beside, benchNotes)

@@ -10,7 +10,7 @@ import (
 	"fengsui/internal/evtxtest"
 )
 
-// BenchmarkOfficeLog is for profiles. It runs the rules in BENCH_SIGMA over the log of make bench-check.
+// BenchmarkOfficeLog is for profiles. It runs the rules in BENCH_SIGMA over the log of make bench NAME=check.
 func BenchmarkOfficeLog(b *testing.B) {
 	rules := os.Getenv("BENCH_SIGMA")
 	if rules == "" {

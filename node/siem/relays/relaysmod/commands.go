@@ -7,6 +7,7 @@ import (
 
 	"fengsui/analyze/document/uservalue"
 	"fengsui/analyze/relay"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/relays"
@@ -24,6 +25,9 @@ type listRow struct {
 	State   string       `json:"state"` // declared or suggested
 	Reason  relay.Reason `json:"reason,omitempty"`
 	Clients int          `json:"clients,omitempty"`
+	// These are set for a scanner that is declared for a whole subtree.
+	Site    identity.Site   `json:"site,omitempty"`
+	Pending []identity.Site `json:"pending,omitempty"`
 }
 
 func listCommand() command.Command {
@@ -52,6 +56,10 @@ func listRows(list relays.List) (rows []listRow) {
 	for _, r := range list.Declared {
 		rows = append(rows, listRow{Declaration: r.Declaration, State: "declared"})
 	}
+	for _, s := range list.Scanners {
+		declaration := relays.Declaration{Address: s.Address, Kind: relay.Scanner, Note: s.Note}
+		rows = append(rows, listRow{Declaration: declaration, State: "declared", Site: s.Site, Pending: s.Pending})
+	}
 	for _, s := range list.Suggested {
 		rows = append(rows, listRow{
 			Declaration: relays.Declaration{Address: s.Address, Kind: s.Kind},
@@ -65,6 +73,9 @@ func listRows(list relays.List) (rows []listRow) {
 
 // describeRow returns the reason for a suggestion, or the note of a declaration.
 func describeRow(f *command.Flags, r listRow) string {
+	if r.Site != "" {
+		return describeScanner(f, r)
+	}
 	switch r.Reason {
 	case relay.AnswersProxyRequests:
 		return f.Sprintf("serves CONNECT or absolute URIs; clients seen: %d", r.Clients)
@@ -77,20 +88,34 @@ func describeRow(f *command.Flags, r listRow) string {
 }
 
 func setCommand() command.Command {
-	return command.ForNode("relay set", "ADDRESS… --kind KIND [--note TEXT]", 1, -1,
+	return command.ForNode("relay set", "ADDRESS… --kind KIND [--note TEXT] [--subtree [--dry-run] [--force] [--yes]]", 1, -1,
 		"declare addresses or networks as relays",
 		`Alerts then name the client behind the relay, and blocking the relay needs confirmation. KIND is proxy (a forward
 proxy), load_balancer, cdn, dns_forwarder, nat or mail_gateway. The kinds scanner and jump_host mark your own hosts whose
 work looks like an attack. log_relay marks a log server or security device whose logs are about other hosts.
 An earlier declaration of the same address is replaced.
 
+--subtree declares a scanner for this site and all below: no rule reports its work, and its open alert groups are marked as false.
+--dry-run only counts what that would have hidden. If some of it may be real attacks, --force is needed.
+
+    fengsui relay set 10.0.9.5 --kind scanner --subtree
     fengsui relay set 10.0.0.8 --kind proxy
     fengsui relay set 203.0.113.0/24 198.51.100.0/24 --kind cdn`, func(f *command.Flags) command.Action {
 			kind := f.String("kind", "", "what the addresses do")
 			note := f.String("note", "", "a remark for the list")
+			subtree := f.Bool("subtree", false, "also the sites below")
+			dryRun := f.Bool("dry-run", false, "only count what would be hidden")
+			force := f.Bool("force", false, "also if real attacks may be hidden")
 			return func(ctx context.Context, c *api.Client) error {
 				if !slices.Contains(relay.Kinds(), relay.Kind(*kind)) {
 					return command.Usagef("--kind must be one of %v", relay.Kinds())
+				}
+				if *subtree && relay.Kind(*kind) == relay.Scanner {
+					options := scannerOptions{note: *note, dryRun: *dryRun, force: *force}
+					return options.declareAll(ctx, f, c)
+				}
+				if *subtree || *dryRun || *force {
+					return command.Usagef("--subtree needs --kind scanner, and --dry-run and --force need --subtree")
 				}
 				addresses, err := uservalue.Hosts.NormalizeList(f.Args, time.Now())
 				if err != nil {
@@ -113,7 +138,7 @@ An earlier declaration of the same address is replaced.
 
 func removeCommand() command.Command {
 	return command.ForNode("relay remove", "ADDRESS [--yes]", 1, 1, "remove the declaration of a relay",
-		`Alerts that were already raised do not change.
+		`Alerts that were already raised do not change. A scanner of all sites is withdrawn everywhere, and its groups of today are reopened.
 
     fengsui relay remove 10.0.0.8`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {
@@ -122,6 +147,9 @@ func removeCommand() command.Command {
 					return err
 				}
 				if err := f.Confirm("New alerts will treat %s as an ordinary host.", f.Args[0]); err != nil {
+					return err
+				}
+				if isDone, err := withdrawScanners(ctx, f, c, f.Args[0]); isDone || err != nil {
 					return err
 				}
 				for _, address := range addresses {

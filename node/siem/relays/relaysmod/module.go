@@ -2,34 +2,56 @@
 package relaysmod
 
 import (
+	"context"
+	"net/netip"
+	"sync"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/relay"
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/relays"
+	"fengsui/node/site/tree"
 )
 
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	tree      *tree.Tree
 	enrich    *enrichmod.Module
 	detection *detectionmod.Module
 
-	svc *relays.Service
+	Hooks Hooks
+
+	svc      *relays.Service
+	scanners *relays.Scanners
+	markMu   sync.Mutex // keeps the groups of a scanner from being marked after it has been withdrawn
+}
+
+// Hooks holds the functions of later modules, which document them. Package node sets them.
+type Hooks struct {
+	// These come from triagemod.
+	SurveyScanner       func(ctx context.Context, isScanner func(netip.Addr) bool) (relays.ScannerPreview, error)
+	MarkScannerAlerts   func(ctx context.Context, scanners []relays.Scanner, includesReopened bool) (int, error)
+	ReopenScannerAlerts func(ctx context.Context, wasScanner func(netip.Addr) bool) (int, error)
+	// FindClaimant comes from compromisemod.
+	FindClaimant func(netip.Addr) identity.Site
 }
 
 // New returns the module, not yet open.
-func New(enrich *enrichmod.Module, detection *detectionmod.Module) *Module {
-	return &Module{enrich: enrich, detection: detection}
+func New(siteTree *tree.Tree, enrich *enrichmod.Module, detection *detectionmod.Module) *Module {
+	return &Module{tree: siteTree, enrich: enrich, detection: detection}
 }
 
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
-	return module.Spec{Name: "relays", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.loadTable}
+	return module.Spec{Name: "relays", Routes: m.routes, Commands: commands, Open: m.open, Ready: m.loadTable, Hooks: &m.Hooks}
 }
 
 func (m *Module) open(h *module.Host) error {
@@ -38,6 +60,10 @@ func (m *Module) open(h *module.Host) error {
 	// Tap, a detector that observes events and raises no alerts.
 	suggester := relay.NewSuggester(m.enrich.Relays, m.enrich.BelongsToSite)
 	m.detection.Rules.Use("relays", engine.Tap(suggester.Event))
+	m.scanners = relays.NewScanners(relays.ScannersConfig{
+		Site: m.Site, Tree: &m.Lineage, Log: m.tree.LastingLog, Observations: m.Observations, ListSites: m.listSitesBelow,
+	})
+	m.Limits.WatchFixed(m.scanners.ListLimits)
 	m.svc = relays.New(relays.Config{
 		Site:         m.Site,
 		Docs:         m.Documents(),
@@ -45,7 +71,14 @@ func (m *Module) open(h *module.Host) error {
 		Table:        m.enrich.Relays,
 		Suggester:    suggester,
 		Jobs:         m.Jobs,
+		Scanners:     m.scanners,
 	})
+	m.detection.Suppressions.IsScannerAlert = func(a *alert.Alert) bool { return m.svc.IsScannerAlert(a, m.enrich.BelongsToSite) }
+	marking := background.Job{
+		Name:  "mark the alerts of scanners",
+		Pass:  background.Every(markInterval, m.markLateAlerts),
+		Delay: markInterval,
+	}
 	m.Counter("fengsui_relay_requests_evicted_total",
 		"Requests to proxies and DNS forwarders whose client was forgotten early for lack of space.",
 		m.enrich.Relays.EvictedRequests)
@@ -57,7 +90,7 @@ func (m *Module) open(h *module.Host) error {
 		Name:   "relays",
 		Order:  455,
 		Budget: time.Second,
-		Run:    m.svc.Run,
+		Run:    func(ctx context.Context) error { return m.svc.Run(ctx, marking) },
 		Why:    "the table stays as it is for the last packets",
 	})
 	return nil

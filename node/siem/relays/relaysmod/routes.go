@@ -46,6 +46,9 @@ func (m *Module) routes(r *api.Router) {
 	api.HandleStored(r, tag, ListRelays, func(context.Context, *api.NoInput) (relays.List, error) {
 		return m.svc.List()
 	})
+	api.HandleStored(r, tag, PreviewScanner, m.previewScanner)
+	api.HandleStored(r, tag, DeclareScanner, m.declareScanner)
+	api.HandleStored(r, tag, WithdrawScanner, m.withdrawScanner)
 	api.HandleStored(r, tag, SetRelay,
 		func(ctx context.Context, in *api.Body[relays.Declaration]) (relays.Relay, error) {
 			return m.svc.Set(ctx, in.Body)

@@ -235,6 +235,35 @@ func rowsMember(r *api.QueryRequest) string {
 	return "rows"
 }
 
+// findLoggedTime returns the own time of a log that was older than the retention period, and is stored under the time
+// at which it was read. It returns the zero time for any other event.
+func findLoggedTime(request *api.QueryRequest, e api.Event) time.Time {
+	stored, errStored := time.Parse(time.RFC3339Nano, e["@timestamp"])
+	logged, errLogged := time.Parse(time.RFC3339Nano, e["fengsui.time.claimed"])
+	isLog := request.Store == "logs" || e[search.StoreField] == "logs"
+	if !isLog || errStored != nil || errLogged != nil || !logged.Before(stored) {
+		return time.Time{}
+	}
+	return logged
+}
+
+// sortOldLogs moves old logs after the other events, the newest first. Pipes decide the order themselves.
+func sortOldLogs(request *api.QueryRequest, events []api.Event) []api.Event {
+	if search.HasPipes(request.Store, request.Expr) {
+		return events
+	}
+	var current, old []api.Event
+	for _, e := range events {
+		if findLoggedTime(request, e).IsZero() {
+			current = append(current, e)
+		} else {
+			old = append(old, e)
+		}
+	}
+	slices.SortStableFunc(old, func(a, b api.Event) int { return findLoggedTime(request, b).Compare(findLoggedTime(request, a)) })
+	return append(current, old...)
+}
+
 // showAnswer prints the requested data as a table. In a table's headings, a trailing ">" aligns the column to the
 // right, and "…" allows it to be truncated.
 func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryResult, zone *time.Location) error {
@@ -259,14 +288,10 @@ func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryRes
 		}
 	case len(result.Events) > 0:
 		t = terminal.NewTable("time", "site", "kind", "event…")
-		for _, e := range result.Events {
+		hasPipes := search.HasPipes(request.Store, request.Expr)
+		for _, e := range sortOldLogs(request, result.Events) {
 			at, err := time.Parse(time.RFC3339Nano, e["@timestamp"])
-			// A log that is older than the retention period is stored under the time at which it was read.
-			logged, loggedErr := time.Parse(time.RFC3339Nano, e["fengsui.time.claimed"])
-			isLog := request.Store == "logs" || e[search.StoreField] == "logs"
-			if isLog && loggedErr == nil && logged.Before(at) {
-				at = logged
-			}
+			at = cmp.Or(findLoggedTime(request, e), at)
 			shown := "-"
 			if err == nil {
 				shown = at.In(zone).Format("2006-01-02 15:04:05.000")
@@ -275,7 +300,11 @@ func showAnswer(env command.Env, request *api.QueryRequest, result *api.QueryRes
 			if request.Store == search.All && e["fengsui.site"] != "" {
 				kind = e[search.StoreField] + "/" + kind
 			}
-			t.Row(shown, e["fengsui.site"], kind, eventSummary(e))
+			summary := eventSummary(e)
+			if isWholeEvent := e["@timestamp"] != "" && e["event.dataset"] != ""; hasPipes && !isWholeEvent {
+				summary = formatFields(e) // the user has asked for each of them
+			}
+			t.Row(shown, e["fengsui.site"], kind, summary)
 		}
 	default:
 		t = terminal.NewTable(command.AlertHeader...)
@@ -294,12 +323,15 @@ func eventSummary(e api.Event) string {
 	if m := e["message"]; m != "" {
 		return m
 	}
+	return formatFields(e, "event.sequence", "event.ingested", "fengsui.node", "fengsui.collector")
+}
+
+// formatFields formats a row as name=value pairs, without the omitted fields and those that have their own columns.
+func formatFields(e api.Event, omitted ...string) string {
+	omitted = append(omitted, "@timestamp", "event.dataset", "fengsui.site")
 	var parts []string
 	for _, name := range slices.Sorted(maps.Keys(e)) {
-		if !slices.Contains([]string{
-			"@timestamp", "event.dataset", "event.sequence",
-			"event.ingested", "fengsui.node", "fengsui.site", "fengsui.collector",
-		}, name) {
+		if !slices.Contains(omitted, name) {
 			parts = append(parts, name+"="+e[name])
 		}
 	}

@@ -23,3 +23,33 @@ func TestAnOldLogIsShownAtItsOwnTime(t *testing.T) {
 		}
 	}
 }
+
+func TestOldLogsAreListedByTheirOwnTime(t *testing.T) {
+	const read = "2026-12-28T01:00:00Z"
+	logs := []api.Event{
+		{"@timestamp": read, "message": "c", "fengsui.time.claimed": "2019-01-01T00:00:00Z"},
+		{"@timestamp": read, "message": "a"},
+		{"@timestamp": read, "message": "b", "fengsui.time.claimed": "2023-04-20T08:00:00Z"},
+	}
+	for expr, want := range map[string]string{"*": "abc", "* | sort by (host.name)": "cab"} {
+		got := ""
+		for _, e := range sortOldLogs(&api.QueryRequest{Store: "logs", Expr: expr}, logs) {
+			got += e["message"]
+		}
+		if got != want {
+			t.Errorf("%s: got the order %s, want %s", expr, got, want)
+		}
+	}
+}
+
+func TestStatisticsShowAllTheirFields(t *testing.T) {
+	for _, key := range []string{"fengsui.node", "event.sequence", "message"} {
+		var out strings.Builder
+		request := api.QueryRequest{Store: "logs", Expr: "* | stats by (" + key + ") count() n"}
+		result := api.QueryResult{Events: []api.Event{{key: "7", "n": "2"}}}
+		err := showAnswer(command.Env{Stdout: &out}, &request, &result, time.UTC)
+		if want := key + "=7 n=2"; err != nil || !strings.Contains(out.String(), want) {
+			t.Errorf("got %q, %v, want %q", out.String(), err, want)
+		}
+	}
+}

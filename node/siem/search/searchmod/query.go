@@ -129,11 +129,18 @@ func (m *Module) runQueryWith(
 	r api.QueryRequest,
 	ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {
+	limits, callerKey := limitsFor(api.CallerOf(ctx))
+	return m.runLimitedQuery(ctx, r, limits, callerKey, ask)
+}
+
+func (m *Module) runLimitedQuery(
+	ctx context.Context, r api.QueryRequest, limits search.Limits, callerKey string,
+	ask func(context.Context, *wire.Query) (*query.Answer, error),
+) (api.QueryResult, error) {
 	encoded, err := encodeSearch(r.Store, r.Expr)
 	if err != nil {
 		return api.QueryResult{}, err
 	}
-	limits, callerKey := limitsFor(api.CallerOf(ctx))
 	release, ok := m.concurrency.Acquire(callerKey, limits.Concurrent)
 	if !ok {
 		return api.QueryResult{}, api.Problemf(api.CodeBusy, "wait for those queries to finish",

@@ -73,9 +73,14 @@ func New(cfg Config) *Index {
 }
 
 // ListOwn returns this site's home network, its units' networks and its registered assets.
-func (in *Index) ListOwn() []policy.ProtectedRange {
+func (in *Index) ListOwn() []policy.ProtectedRange { return in.listHomeWith(in.cfg.Registered) }
+
+// ListNetworks returns this site's home network and its units' networks.
+func (in *Index) ListNetworks() []policy.ProtectedRange { return in.listHomeWith(in.networks) }
+
+func (in *Index) listHomeWith(registered []Registered) []policy.ProtectedRange {
 	list := in.home.listRanges()
-	for _, r := range in.cfg.Registered {
+	for _, r := range registered {
 		if r.Site == in.cfg.Site {
 			what := fmt.Sprintf("the directory's entry %s", netrange.Format(r.Prefix))
 			list = append(list, policy.ProtectNetwork(r.Prefix, what))

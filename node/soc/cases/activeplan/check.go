@@ -17,7 +17,7 @@ var shippedDigests = sync.OnceValue(func() (list []string) {
 		"36a55d4add857aae968b5378eed84fb3615d1950a64b0d321ef74b2c506f2ae9",
 	}
 	for _, id := range plan.Shipped() {
-		for _, name := range []string{id, plan.BaseName(id)} {
+		for _, name := range append(plan.ListEarlierVersions(id), id) {
 			if e, err := shippedEdition(name); err == nil {
 				list = append(list, e.Digest)
 			}

@@ -17,6 +17,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/user/assertion"
 	"fengsui/node/soc/cases"
@@ -112,13 +113,19 @@ func (e *envelope) verify(
 	if err != nil {
 		return nil, fmt.Errorf("read who has signed it: %w", err)
 	}
-	if signer.Role != identity.RoleSite || signer.Site != site || signer.Key.Verify(label, text, e.Signature) != nil {
+	var verifier crosscheck.Verifier
+	err = verifier.Verify(signer, label, text, e.Signature)
+	if errors.Is(err, crosscheck.ErrDisagreement) {
+		return nil, err
+	}
+	if signer.Role != identity.RoleSite || signer.Site != site || err != nil {
 		return nil, fmt.Errorf("it was changed after site %.12q exported it", site)
 	}
 	// Keep only the roots against which the chain verifies, even if they have expired. An attacker could have appended
 	// any certificate to the chain.
 	return slices.DeleteFunc(roots, func(fingerprint gmcrypto.Fingerprint) bool {
-		_, err := identity.NewPinned(fingerprint).Verify(chain, at)
-		return err != nil && !errors.Is(err, identity.ErrExpired)
+		peer, err := identity.NewPinned(fingerprint).Verify(chain, at)
+		isRejected := err != nil && !errors.Is(err, identity.ErrExpired)
+		return isRejected || verifier.ConfirmChain(peer) != nil
 	}), nil
 }

@@ -13,6 +13,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/gmcrypto"
+	"fengsui/gmcrypto/crosscheck"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
@@ -242,6 +243,7 @@ func printEvaluation(f *command.Flags, export *cases.Export, root gmcrypto.Finge
 	if !*f.JSON {
 		err = command.PrintPairs(f.Env.Stdout, "case", row.Number+"  "+row.Title, "level", cmp.Or(row.Level.Key, "-"),
 			"signed by", f.Sprintf("%s at %s", export.Site, formatMinute(export.At)), "root", root)
+		f.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
 	}
 	return errors.Join(err, command.PrintAll(f, deadlines,
 		[]string{"what", "who", "due", "done", "received", "verdict", "clause"}, func(deadline cases.Clock) []any {

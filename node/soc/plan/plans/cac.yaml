@@ -7,10 +7,10 @@
 # 受理渠道（待核对）：热线 12387，网站 12387.cert.org.cn。
 id: cac
 plan: 国家网络安全事件报告预案 | National reporting of network security incidents
-version: 2
+version: 3
 based_on: default@3
 take: [events, words, at_once, classes, gates, procedures, notify, texts, registers]     # 办法只管报告；处置和日常工作照默认预案
-drop: [plan-evaluation, kpi, drill, drill-report, drill-check, prevention, holders]     # 县预案自己的
+drop: [plan-evaluation, kpi, drill-report, drill-check, prevention, holders]     # 县预案自己的
 
 roles:
   here: [网络安全工作机构 | security office]

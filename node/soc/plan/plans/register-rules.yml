@@ -9,6 +9,14 @@ drill:
   columns: {日期: 日期}
   past: 日期
   deadlines: {after: 日期, fill: 预案修订情况, within: 30天}
+drill-city:
+  columns: {日期: 日期}
+  past: 日期
+  deadlines: {after: 日期, fill: 预案修订情况, within: 30天}
+drill-unit:
+  columns: {日期: 日期}
+  past: 日期
+  deadlines: {after: 日期, fill: 预案修订情况, within: 30天}
 holders:
   columns: {变更日期: 日期, 备案日期: 日期}
   past: [变更日期, 备案日期]

@@ -4,6 +4,7 @@ package reportmod
 import (
 	"context"
 	"errors"
+	"net/netip"
 	"slices"
 	"time"
 
@@ -55,6 +56,7 @@ type Hooks struct {
 	// The node sets these to methods of compromisemod.
 	CompromisedHosts stats.HostFinder
 	Locate           func(address string) string
+	FindOwner        func(netip.Addr) identity.Site
 	// The node sets this to a method of responsemod.
 	BlocksOnDevices func() ([]stats.BlockOrder, error)
 	// The node sets this to a method of availabilitymod.
@@ -156,6 +158,7 @@ func (m *Module) newService() *report.Service {
 			IdentifyHosts:         m.cases.Hooks.IdentifyHosts,
 			BlockOrders:           m.listBlockOrders,
 			Locate:                m.Hooks.Locate,
+			FindOwner:             m.Hooks.FindOwner,
 			Query: func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
 				q.User = m.ActorName(ctx)
 				return m.search.Ask(ctx, q)

@@ -54,7 +54,8 @@ type group struct {
 	digest      triage.Digest
 	first       time.Duration // since midnight
 	waitSeconds int64
-	isOutdated  bool // its handling has to be read again; not stored
+	cves        string // only for a step of an exploit
+	isOutdated  bool   // its handling has to be read again; not stored
 }
 
 func newGroup(g *triage.Group, midnight time.Time) group {
@@ -79,6 +80,10 @@ func newGroup(g *triage.Group, midnight time.Time) group {
 	out.Flags.setIf(VictimWroteLog, g.Victim != "" && g.HostAddress == g.Victim)
 	out.Flags.setIf(canStillSucceed, g.CanStillSucceed())
 	out.Flags.setIf(provesCompromise, g.ProvesCompromise())
+	if g.IsExploitStep() {
+		out.Flags |= exploitStep
+		out.cves = strutil.Shorten(g.CVEs, maxTextBytes)
+	}
 	return out
 }
 
@@ -106,6 +111,7 @@ func (g *group) merge(part *group) {
 		g.Attacker = older.Attacker
 		g.Victim = older.Victim
 		g.Flags = older.Flags
+		g.cves = older.cves
 	}
 	g.Flags |= (older.Flags | newer.Flags) & (Succeeded | canStillSucceed | provesCompromise)
 	g.Hits += older.Hits

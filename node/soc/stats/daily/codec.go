@@ -23,6 +23,7 @@ const (
 const (
 	inexactGroupsBit = 1
 	detectionsBit    = 2
+	furtherStepsBit  = 4 // their number follows the flags
 )
 
 // encoder writes numbers as varints. It writes each text once, and its index from then on.
@@ -63,8 +64,14 @@ func (e *encoder) writeTotals(t *Totals) {
 	if t.HasDetections {
 		flags |= detectionsBit
 	}
+	if t.FurtherSteps > 0 {
+		flags |= furtherStepsBit
+	}
 	e.writeNumbers(t.Levels[:]...)
 	e.writeNumbers(t.Hits, t.Unassigned, t.ActedOn, t.WaitSeconds, flags)
+	if t.FurtherSteps > 0 {
+		e.writeNumbers(t.FurtherSteps)
+	}
 	for _, counts := range [][]AlertCount{t.ByCategory, t.ByHour} {
 		e.writeNumbers(int64(len(counts)))
 		for _, c := range counts {
@@ -116,6 +123,9 @@ func encodeGroups(base *Totals, groups []group) []byte {
 		e.writeAttack(&g.Attack, true)
 		e.writeBytes(g.digest[:])
 		e.writeNumbers(g.first.Milliseconds(), g.waitSeconds)
+		if g.Flags.Has(exploitStep) {
+			e.writeText(g.cves)
+		}
 	}
 	return e.data
 }
@@ -205,6 +215,9 @@ func (d *decoder) readTotals() Totals {
 	flags := d.readNumber()
 	t.HasInexactGroups = flags&inexactGroupsBit != 0
 	t.HasDetections = flags&detectionsBit != 0
+	if flags&furtherStepsBit != 0 {
+		t.FurtherSteps = d.readNumber()
+	}
 	t.ByCategory = d.readCounts()
 	t.ByHour = d.readCounts()
 	kinds := d.readLength()
@@ -265,6 +278,9 @@ func decodeGroups(data []byte) (base Totals, groups []group, err error) {
 		copy(g.digest[:], d.readBytes())
 		g.first = time.Duration(d.readNumber()) * time.Millisecond
 		g.waitSeconds = d.readNumber()
+		if g.Flags.Has(exploitStep) {
+			g.cves = d.readText()
+		}
 	}
 	return base, groups, d.err
 }

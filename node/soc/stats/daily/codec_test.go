@@ -13,14 +13,15 @@ func newSampleDay() (Totals, []group) {
 		ByCategory: []AlertCount{{AlertKey{Level: 1, Category: "scan", Unit: "教育局"}, 3}},
 		ByHour:     []AlertCount{{AlertKey{Level: 4, Hour: 23, Unit: "教育局"}, 3}},
 		Levels:     [4]int64{1, 2, 3, 4}, Kinds: map[string]int64{"scan": 5},
-		Hits: 6, Unassigned: 7, ActedOn: 8, WaitSeconds: 9, HasInexactGroups: true, HasDetections: true,
+		Hits: 6, Unassigned: 7, ActedOn: 8, WaitSeconds: 9, FurtherSteps: 5, HasInexactGroups: true, HasDetections: true,
 		streams: map[Stream]sequenceRange{{Epoch: 2, Class: "alarm"}: {10, 11}},
 	}
 	attack := Attack{
 		Attacker: netip.MustParseAddr("2001:db8::1"), Kind: "scan", Hits: 300, Level: 2, Flags: FromOutside | actedOn,
 		Last: time.Hour, Host: "web", VLAN: 12,
 	}
-	return totals, []group{{Attack: attack, digest: [10]byte{9: 1}, first: time.Minute, waitSeconds: 13}}
+	step := group{Attack: Attack{Level: 1, Flags: exploitStep}, cves: "CVE-2020-1472"}
+	return totals, []group{step, {Attack: attack, digest: [10]byte{9: 1}, first: time.Minute, waitSeconds: 13}}
 }
 
 func TestADayIsReadAsItWasWrittenOrNotAtAll(t *testing.T) {

@@ -145,6 +145,11 @@ func (t *tally) sumUp(before time.Duration) *Totals {
 	totals := t.base
 	totals.Kinds = map[string]int64{}
 	maps.Copy(totals.Kinds, t.base.Kinds)
+	type exploit struct {
+		attacker, victim netip.Addr
+		cves             string
+	}
+	exploits := map[exploit]int64{}
 	for i := range t.groups {
 		g := &t.groups[i]
 		if g.first >= before {
@@ -162,6 +167,12 @@ func (t *tally) sumUp(before time.Duration) *Totals {
 		if g.Flags.Has(actedOn) {
 			totals.ActedOn++
 		}
+		if g.Flags.Has(exploitStep) {
+			exploits[exploit{g.Attacker, g.Victim, g.cves}]++
+		}
+	}
+	for _, steps := range exploits {
+		totals.FurtherSteps += steps - 1
 	}
 	return &totals
 }

@@ -42,6 +42,8 @@ type Totals struct {
 	ActedOn     int64            // groups that an analyst has taken, closed, blocked or marked as false positives
 	WaitSeconds int64            // how long these had waited in all
 
+	FurtherSteps int64 // groups that have the vulnerabilities, attacker and victim of another
+
 	// HasInexactGroups means that there were too many groups, or that alerts came after the groups had been dropped.
 	// The counts of alerts are exact even then.
 	HasInexactGroups bool
@@ -106,6 +108,7 @@ const (
 	falsePositive
 	assigned
 	actedOn
+	exploitStep // the stored group ends with its vulnerabilities
 
 	attackFlags   = canStillSucceed - 1
 	handlingFlags = falsePositive | assigned | actedOn

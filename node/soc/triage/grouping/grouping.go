@@ -110,7 +110,7 @@ func stageOf(a *alertview.Alert) correlate.Stage {
 // isOutbound reports whether a host of the site has turned to outside addresses. An alert about a scan of many
 // addresses names none of them, and has the scanning host as its victim.
 func isOutbound(a *alertview.Alert) bool {
-	if !a.SourceInside || a.TargetInside {
+	if !a.SourceInside || a.TargetInside || a.Detector == alert.Lead {
 		return false
 	}
 	if a.DestIP == "" {

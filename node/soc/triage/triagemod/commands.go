@@ -116,7 +116,8 @@ func triageAttacksCommand() command.Command {
 		Name:    "triage attacks",
 		Args:    "[--site SITE] [--since TIME] [--json]",
 		Summary: "show alert groups correlated into attacks, in order",
-		Help: `Groups are one attack when the same attacker, or a machine that it has reached, goes through several stages. Breaches come first.
+		Help: `Groups are one attack when the same attacker, or a machine that it has reached, goes through several stages or hits several sites.
+Breaches come first.
 
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -154,11 +155,16 @@ func triageAttacksCommand() command.Command {
 
 func printAttack(f *command.Flags, a *triage.Attack) error {
 	defer fmt.Fprintln(f.Env.Stdout)
+	var sites []string
+	for _, site := range a.Sites {
+		sites = append(sites, site.String())
+	}
 	return errors.Join(
 		command.PrintPairs(f.Env.Stdout,
 			"attack", f.Sprintf("%s: %s, %d alerts in %d groups", a.ID, command.Word(alert.Level(a.Level).String()),
 				a.Alerts, a.Groups),
 			"attackers", strings.Join(a.Attackers, " "), "victims", strings.Join(a.Victims, " "),
+			"sites", strings.Join(sites, " "),
 			"outcome", command.Word(a.Outcome),
 			"techniques", strings.Join(a.Techniques, " ")),
 		command.PrintAll(f, a.Steps, []string{"first", "stage", "source", "target", "count", "outcome", "alert…"},

@@ -1,0 +1,50 @@
+package compat
+
+import (
+	"encoding/json"
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/internal/intrusiontest"
+)
+
+func TestEarlierCountiesAreSearchedOrNamed(t *testing.T) {
+	t.Parallel()
+	city := newTree(t).top(program(t, "COMPAT_CURRENT"), "city", "440100")
+	fifth := city.child(program(t, "COMPAT_FIFTH"), "fifth", "440106")
+	city.child(program(t, "COMPAT_THIRD"), "third", "440111") // it computes no statistics for other sites
+
+	start, _ := intrusiontest.County(2).StartImplant(3).Write(time.Now(), "" /* without */)
+	fifth.sendLogs(string(start))
+	city.shows("viewer.exe", "query", "viewer", "--in", "logs", "--scope", "440106", "--json")
+	phishing, _ := intrusiontest.County(1).PhishPC(7).Write(time.Now(), "" /* without */)
+	city.sendLogs(string(phishing))
+	city.awaitVerdict("c1-pc07", "compromised open")
+	city.until(func() string {
+		var story struct {
+			WhoElse []struct {
+				Prevalence struct {
+					Matches     []struct{ Site, Name string }
+					NotSearched []string `json:"not_searched"`
+				}
+			} `json:"who_else"`
+		}
+		city.check(json.Unmarshal([]byte(city.run("compromised", "show", "c1-pc07", "--json")), &story))
+		isNamed := false
+		for _, searched := range story.WhoElse {
+			if fmt.Sprint(searched.Prevalence.NotSearched) != "[440111]" {
+				continue
+			}
+			for _, host := range searched.Prevalence.Matches {
+				isNamed = isNamed || host.Site == "440106" && strings.HasPrefix(host.Name, "c2-pc03")
+			}
+		}
+		if !isNamed {
+			return fmt.Sprintf("got %+v, want c2-pc03 of 440106, and only 440111 not searched", story.WhoElse)
+		}
+		return ""
+	})
+	fifth.checkNothingRefused()
+}

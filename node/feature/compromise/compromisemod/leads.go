@@ -1,0 +1,98 @@
+package compromisemod
+
+import (
+	"context"
+	"time"
+
+	"fengsui/node/feature/compromise/fact"
+	"fengsui/node/feature/compromise/lead"
+	"fengsui/node/infra/background"
+	"fengsui/node/site/siteranges"
+	"fengsui/node/storage/lwwstore"
+)
+
+const (
+	leadPause           = 500 * time.Millisecond
+	leadBacklogInterval = 15 * time.Second
+	rangeInterval       = 2 * time.Second
+	attackInterval      = 5 * time.Second
+	claimInterval       = 5 * time.Second
+)
+
+// openLeads opens the leads and the sites' ranges, and returns their jobs.
+func (m *Module) openLeads() (jobs []background.Job, err error) {
+	log := m.triage.Decisions.History.Expiring
+	m.Leads = lead.NewStore(lead.Config{Site: m.Site, Tree: &m.Lineage, Log: log, Now: m.Clock.Now, BlindIndex: log.Sealer.BlindIndex})
+	claims := lwwstore.NewCollection[siteranges.Claim](m.Observations,
+		lwwstore.Options{Name: "site-ranges", ReplicateUp: true, MaxKeysPerOrigin: 1, Rolling: true})
+	m.Ranges, err = siteranges.New(siteranges.Config{
+		Site: m.Site, Tree: &m.Lineage, Claims: claims, Log: log, Now: m.Clock.Now, ListSites: m.listSites,
+	})
+	if err != nil {
+		return nil, err
+	}
+	m.Limits.WatchFixed(m.Leads.ListLimits)
+	m.Limits.WatchFixed(m.Ranges.ListLimits)
+	// A receipt must outlast its lead, which a second tier may send later than the first.
+	receipts := lwwstore.NewCollection[time.Time](m.Observations,
+		lwwstore.Options{Name: "lead-receipts", MaxKeysPerOrigin: lead.MaxReceipts, TTL: 2 * lead.Retention})
+	raiseAlerts := func(context.Context) error { return m.Leads.RaiseAlerts(receipts, m.Alerts.Raise) }
+	loadRanges := func(context.Context) error { return m.Ranges.Refresh() }
+	return []background.Job{
+		{
+			Name:  "raise alerts for leads",
+			Pass:  background.Every(leadBacklogInterval, raiseAlerts),
+			Watch: []background.Watch{log.Watch},
+			Pause: leadPause,
+		},
+		{Name: "load the ranges of sites", Pass: background.Every(rangeInterval, loadRanges), EveryNode: true},
+		{Name: "share the ranges of sites", Pass: background.Every(claimInterval, m.shareRanges)},
+		{
+			Name:  "report attacks between sites",
+			Pass:  background.Every(attackInterval, m.reportAttacks),
+			Watch: []background.Watch{func() <-chan struct{} { return m.Service.WatchHosts() }},
+			Pause: time.Second,
+			Delay: rangeInterval,
+		},
+	}, nil
+}
+
+func (m *Module) shareRanges(ctx context.Context) error {
+	claim, err := m.blocks.ReadClaim()
+	if err != nil {
+		return err
+	}
+	if err := m.Ranges.Publish(claim); err != nil {
+		return err
+	}
+	return m.Ranges.ReportConflicts(ctx)
+}
+
+// reportAttacks tells each site which of its hosts have attacked other sites.
+func (m *Module) reportAttacks(ctx context.Context) error {
+	sites, err := m.listSites()
+	delete(sites, m.Site)
+	if err != nil || len(sites) == 0 || !m.Ranges.Map().HasRanges() {
+		return err
+	}
+	leads, err := m.Service.ListAttacksBetweenSites(ctx)
+	if err != nil {
+		return err
+	}
+	return m.Leads.Send(ctx, leads...)
+}
+
+// ReviseLeads dismisses or restores the alerts of the leads from each of the facts, whose keys are folded.
+func (m *Module) ReviseLeads(ctx context.Context, isFalse map[fact.Key]bool) error {
+	leads, err := m.Leads.List()
+	byIndicator := map[string]bool{}
+	for i := range leads {
+		if verdict, ok := isFalse[leads[i].Fact.Fold()]; ok {
+			byIndicator[lead.FormatIndicator(leads[i].Fact)] = verdict
+		}
+	}
+	if err != nil || len(byIndicator) == 0 {
+		return err
+	}
+	return m.triage.ReviseLeadAlerts(ctx, byIndicator)
+}

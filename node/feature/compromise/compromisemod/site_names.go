@@ -1,0 +1,48 @@
+package compromisemod
+
+import (
+	"context"
+	"strings"
+	"sync"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
+	"fengsui/node/feature/compromise/lead"
+	"fengsui/node/module/command"
+)
+
+// findSiteName returns the name of a site above or below, or of one that a host of this subtree has attacked.
+func (m *Module) findSiteName(site identity.Site) string {
+	if name := m.cases.Engine.SiteName(site); name != "" {
+		return name
+	}
+	return m.Leads.FindSiteName(site)
+}
+
+// SiteNames gives a command the names of sites. The zero value knows none.
+type SiteNames struct {
+	loadTree func() (api.TopologySite, error)
+}
+
+// NewSiteNames returns names that are requested from the node when the first one is printed.
+func NewSiteNames(ctx context.Context, c *api.Client) SiteNames {
+	return SiteNames{sync.OnceValues(func() (api.TopologySite, error) { return c.Topology(ctx) })}
+}
+
+// format returns the codes and names of sites on one line.
+func (n SiteNames) format(sites ...identity.Site) string {
+	var tree api.TopologySite
+	if n.loadTree != nil {
+		tree, _ = n.loadTree() // a user who may not view the tree still gets the codes
+	}
+	labels := make([]string, len(sites))
+	for i, site := range sites {
+		labels[i] = lead.FormatSite(site, tree.Find(site.String()).Name)
+	}
+	return command.OneLine(strings.Join(labels, ", "))
+}
+
+func (p printer) withSiteNames(ctx context.Context, c *api.Client) printer {
+	p.sites = NewSiteNames(ctx, c)
+	return p
+}

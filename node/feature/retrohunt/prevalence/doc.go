@@ -1,0 +1,9 @@
+// Package prevalence searches the stored events of a tree of sites for the facts of compromised hosts and for the
+// indicators of notices. It finds who else has each, judges how usual that is, and sends a lead for each host of a rare one.
+//
+// The topmost site that is connected searches for all. It sends the numbers down to the sites concerned, each with only
+// its own hosts. A site that gets no result from above searches its own subtree.
+//
+// The queries are statistics, which cannot be deferred. Each result therefore names the sites that are missing, and those
+// are asked again when they can answer.
+package prevalence

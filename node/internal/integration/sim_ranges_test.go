@@ -1,0 +1,136 @@
+package integration
+
+import (
+	"fmt"
+	"net/netip"
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/analyze/alert"
+	"fengsui/analyze/evidence"
+	"fengsui/node/feature/compromise"
+	"fengsui/node/soc/notify"
+	"fengsui/node/soc/triage"
+)
+
+// addCountyWithRanges adds a child site, and sets its home networks.
+func (n *simNode) addCountyWithRanges(site, networks string) *simNode {
+	county := n.child(site)
+	county.ready()
+	county.wantOutput("capture home", networks)
+	return county
+}
+
+// raiseWebAttack raises a medium alert, which is suppressed and labelled like one from a detector.
+func (n *simNode) raiseWebAttack(sid uint32, attacker, victim string) {
+	n.node.Alerts.Raise(&alert.Alert{
+		Detector: alert.Signature, SID: sid, Grade: alert.Medium, Msg: "SQL injection", Class: "Web Application Attack",
+		Src: netip.MustParseAddrPort(attacker + ":50000"), Dst: netip.MustParseAddrPort(victim + ":80"), Client: alert.SideSource,
+	})
+}
+
+func (n *simNode) awaitAttackers(want string) {
+	n.s.t.Helper()
+	n.s.until("the outside attackers", func() error {
+		list, err := n.node.compromise().Service.Attackers(n.s.t.Context(), compromise.RecentFilter{})
+		var got []string
+		for _, a := range list.Attackers {
+			got = append(got, fmt.Sprint(a.Address, " ", alert.Level(a.Level), " ", a.Sites))
+		}
+		return sameText(strings.Join(got, ", "), want, err)
+	})
+}
+
+func TestACountyIsToldThatItsHostAttacksAnother(t *testing.T) {
+	bubble(t, func(s *sim) {
+		province := s.add("440000", "n1", "")
+		city := province.child("440100")
+		city.ready()
+		first := city.addCountyWithRanges("440106", "10.1.0.0/16 192.168.1.0/24")
+		second := city.addCountyWithRanges("440111", "10.2.0.0/16")
+		distant := province.addCountyWithRanges("440200", "192.168.1.0/24")
+		officer := first.staffed("chen")
+		first.node.Alerts.Raise(newCheckIn(netip.MustParseAddr(infectedPC), evidence.Conclusive))
+		province.awaitOutput("compromised list", "--subtree", "1 of 1 hosts")
+		// The city knows only one of the two claims, and learns of the conflict from the province.
+		city.awaitOutput("topology ranges", "", "overlaps with another site")
+
+		first.off()
+		second.raiseWebAttack(1, infectedPC, "10.2.0.80")
+		second.raiseWebAttack(1, "192.168.1.5", "10.2.0.80")
+		province.awaitAttackers(controller + " high [440106], 192.168.1.5 medium [440111]")
+		s.pass(time.Minute)
+		first.on()
+		for _, tier := range []*simNode{first, city, province} {
+			tier.awaitOutput("compromised show", infectedPC, "10.2.0.80 (440111)")
+		}
+		first.told(officer, func(item notify.Item) bool { return strings.Contains(item.Title.EN, "attacked another site") })
+		province.wantOutput("compromised list", "--subtree", "1 of 1 hosts")
+		if got := first.countAlertsSaying("Attacked a host of site 440111"); got != 1 {
+			s.t.Errorf("the county has %d alerts about the attack, want 1", got)
+		}
+
+		distant.wantOutput("capture home", "192.168.2.0/24")
+		first.awaitOutput("compromised list", "--certainty suspect", "192.168.1.5")
+	})
+}
+
+func TestAnAttackerOfThreeCountiesIsOneFinding(t *testing.T) {
+	bubble(t, func(s *sim) {
+		city := s.add("440100", "n1", "")
+		for _, site := range []string{"440104", "440106", "440111"} {
+			county := city.child(site)
+			county.ready()
+			county.raiseWebAttack(1, "203.0.113.9", "10.1.0.80")
+		}
+		city.awaitAttackers("203.0.113.9 high [440104 440106 440111]")
+		var got triage.Attacks
+		city.operatorDesk().call("", "GET /triage/attacks", nil, &got)
+		if got.Total != 1 || got.Attacks[0].Level != int(alert.High) || len(got.Attacks[0].Sites) != 3 {
+			s.t.Errorf("the attacks are %+v, want one of level high at three sites", got.Attacks)
+		}
+	})
+}
+
+func TestAScannerIsDeclaredOnceForAllRulesAndSites(t *testing.T) {
+	bubble(t, func(s *sim) {
+		const scanner = "10.9.0.5"
+		const declaration = scanner + " --kind scanner --subtree"
+		province := s.add("440000", "n1", "")
+		province.ready()
+		province.wantOutput("capture home", "10.9.0.0/16")
+		city := province.addCountyWithRanges("440100", "10.2.0.0/16")
+		county := city.addCountyWithRanges("440106", "10.1.0.0/16")
+		city.raiseWebAttack(1, scanner, "10.2.0.80")
+		county.raiseWebAttack(2, scanner, "10.1.0.80")
+		// Each attack also raises a lead at the province, whose host the scanner is.
+		province.awaitOutput("relay set", declaration+" --dry-run", "groups 4 (open 4), rules 3, sites 3")
+		province.awaitOutput("compromised list", "", "1 of 1 hosts")
+
+		city.off()
+		province.wantOutput("relay set", declaration, "groups marked as false: 4")
+		province.awaitOutput("compromised list", "", "0 of 0 hosts")
+		province.wantOutput("relay list", "", "not confirmed by 440100, 440106")
+		county.raiseWebAttack(3, scanner, "10.1.0.80")
+		city.on()
+		province.awaitOutput("relay set", declaration+" --dry-run", "groups 5 (open 0)")
+		province.awaitOutput("relay list", "", "all sites below\n")
+
+		late := city.addCountyWithRanges("440111", "10.3.0.0/16")
+		late.awaitOutput("relay list", "", scanner)
+		county.off()
+		county.on()
+		county.ready()
+		county.wantRefusal("relay remove", scanner, "was declared at 440000: ask there")
+		county.raiseWebAttack(4, scanner, "10.1.0.80")
+		late.raiseWebAttack(5, scanner, "10.3.0.80")
+		s.pass(time.Minute)
+		province.wantOutput("relay set", declaration+" --dry-run", "groups 5 (open 0)")
+
+		province.wantOutput("relay remove", scanner, "groups reopened: 5")
+		s.pass(time.Minute)
+		late.raiseWebAttack(5, scanner, "10.3.0.80")
+		late.awaitOneAlertSaying("SQL injection")
+	})
+}
