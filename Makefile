@@ -20,7 +20,7 @@ PROTOC_GEN_GO_VERSION := v1.36.12
 AS_SHIPPED := CGO_ENABLED=0 go test -trimpath -vet=off
 GO_RUN := CGO_ENABLED=0 go run -trimpath
 # Tools and libraries that the system tests use. None of them is a service: servers are unpacked, by deploy/unpack.
-DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm gpg gpg-agent nftables smbclient iproute2 procps file python3 poppler-utils clamav-testfiles tesseract-ocr tesseract-ocr-chi-sim
+DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm gpg gpg-agent nftables smbclient iproute2 procps file python3 poppler-utils clamav-testfiles tesseract-ocr tesseract-ocr-chi-sim libhivex-bin
 # Outside data, where internal/testenv looks for it: see docs/README.md.
 TEST_DATA ?= ../shared/data
 DATA_DIR := $(or $(wildcard $(TEST_DATA)),.cache/data)
@@ -31,13 +31,13 @@ CONSOLE_SOURCES := $(shell find $(WEB)/src $(WEB)/public $(WEB)/*.* -type f -not
 CONSOLE_SOURCES += node/soc/alertkind/names.json node/storage/eventstore/logsql/labels.txt
 NODE_MODULES := $(WEB)/node_modules/.package-lock.json
 
-.PHONY: bench-cases help run build test test-short test-tags test-arm64 check lint fmt generate generated cross bench bench-packets bench-burst e2e-logs e2e-logs-short conformance agreement protocols fuzz simulate soak console test-console e2e-console e2e-console-short debian clean
+.PHONY: help run build test test-short test-tags test-arm64 check lint fmt generate generated cross conformance agreement protocols fuzz simulate soak console test-console debian clean
 .PHONY: install test-system test-stress surface surface-check
-.PHONY: accuracy bench-intel accuracy-short model
-.PHONY: lab lab-short bench-county bench-peers
+.PHONY: accuracy accuracy-short model lab lab-short
 
 DAILY_TARGETS := run build install test test-all fmt lint generate check-all clean
-MAKEFILE_HELP = grep -hE '^[a-z0-9-]+:.*\#\# ' $(MAKEFILE_LIST) | awk -F ':.*\#\# ' '{printf "  make %-22s %s\n", $$1, $$2}'
+DESCRIPTIONS = grep -hE '^[a-z0-9-]+:.*\#\# ' $(MAKEFILE_LIST) | awk -F ':.*\#\# ' '{printf "  make %-22s %s\n", $$1, $$2}'
+MAKEFILE_HELP = $(DESCRIPTIONS) | grep -vE '^  make (bench|e2e)-'
 help: ## the ten targets for daily use, then the names of the others
 	@for target in $(DAILY_TARGETS); do $(MAKEFILE_HELP) | grep "^  make $$target "; done
 	@echo; echo "make help-all describes these too:"
@@ -134,10 +134,11 @@ test-short: ## make test-all without its slowest tests and without the console's
 	SYSTEM_TESTS=off $(AS_SHIPPED) -short $(PACKAGES)
 
 # The parts that need C libraries, each behind a build tag. Add a tag with its package of Debian.
-TAGS := yara hyperscan libpcap
-TAG_DEBIAN := libyara-dev libhyperscan-dev libpcap-dev
+TAGS := yara hyperscan libpcap odbc
+TAG_DEBIAN := libyara-dev libhyperscan-dev libpcap-dev unixodbc-dev unixodbc libsqliteodbc odbc-postgresql
 test-tags: ## the optional parts behind build tags (cgo), with the C libraries they need
 	@$(MAKE) --no-print-directory debian DEBIAN="$(TAG_DEBIAN)"
+	deploy/unpack postgresql
 	@for tag in $(TAGS); do dirs=$$(git grep -l "^//go:build $$tag$$" -- '*_test.go' | xargs -n1 dirname | sort -u | sed 's,^,./,'); \
 		echo "$$tag: $$dirs"; CGO_ENABLED=1 go vet -trimpath -tags $$tag $$dirs; CGO_ENABLED=1 go test -trimpath -vet=off -count 1 -tags $$tag $$dirs; done
 
@@ -189,19 +190,9 @@ surface-check:
 	$(GO_RUN) ./internal/cmd/surface check
 	$(GO_RUN) ./internal/cmd/surface goapi
 
-cross: ## build for every architecture a county may run (ARCHES)
+cross: ## build for every architecture a county may run (ARCHES), into .cache/cross
 	@for arch in $(ARCHES); do \
-		echo "linux/$$arch"; CGO_ENABLED=0 GOOS=linux GOARCH=$$arch go build -trimpath -ldflags "-s -w" -o /dev/null . ; done
-
-bench-cases: ## lists, clocks and receipts of cases; CLOSED=1000000 is the size of the archive
-	FENGSUI_CLOSED=$(or $(CLOSED),1000000) $(AS_SHIPPED) ./node/soc/cases -run '^$$' -bench . -benchtime 1x -timeout 1h
-
-bench-intel: ## ten million indicators: memory, look-ups, an update
-	$(AS_SHIPPED) ./node/feature/threatintel -run '^$$' -bench . -benchtime 1x
-
-bench: ## every benchmark, beside the code it measures
-	@go version; grep -m1 'model name' /proc/cpuinfo || true
-	go test -run '^$$' -bench . -benchmem -benchtime 0.5s ./...
+		echo "linux/$$arch"; CGO_ENABLED=0 GOOS=linux GOARCH=$$arch go build -trimpath -ldflags "-s -w" -o .cache/cross/fengsui-$$arch . ; done
 
 conformance: ## signatures against Suricata: its own cases, evasions, real rules on made traffic; by case and in total
 	$(AS_SHIPPED) ./node/siem/offline/detect -count 1 -timeout 10m -run '^Test(Conformance|Evasion|RuleLab)$$' -v
@@ -219,7 +210,7 @@ accuracy-logs: ## an ordinary day of 1 000 hosts through the built-in log rules 
 accuracy-short: ## the same with fewer hosts and without signatures
 	FENGSUI_ACCURACY=1 $(AS_SHIPPED) ./node/siem/behavior/accuracy -count 1 -v -short
 
-.PHONY: websites websites-short bench-websites
+.PHONY: websites websites-short
 websites: ## 200 edits and 50 attacks on Debian's WordPress, MediaWiki and DokuWiki; Chromium opens every EVERY-th edit (1)
 	@$(MAKE) --no-print-directory debian DEBIAN="chromium fonts-noto-cjk"
 	deploy/unpack dokuwiki mediawiki wordpress mariadb
@@ -228,36 +219,12 @@ websites-short: ## 30 edits and the same attacks on DokuWiki alone
 	@$(MAKE) --no-print-directory debian DEBIAN="chromium fonts-noto-cjk"
 	deploy/unpack dokuwiki
 	FENGSUI_CMS=15 $(AS_SHIPPED) ./node/feature/website -count 1 -run '^TestRealSystems$$' -v -short
-bench-websites: ## a round over 1 000 websites
-	$(AS_SHIPPED) ./node/feature/website -run '^$$' -bench Thousand -benchtime 1x
 
 DOMAINS ?= $(DATA_DIR)/domains/dga-benign-dev.csv.gz
 MODEL ?= analyze/dnswatch/names.json.gz
 model: ## train the model of generated names on DOMAINS, into MODEL
 	@$(MAKE) --no-print-directory debian DEBIAN="python3-xgboost wamerican"
 	CGO_ENABLED=0 go run -trimpath ./analyze/dnswatch/train -names $(DOMAINS) -out $(MODEL)
-
-e2e-logs: build ## real senders of logs against a node: rsyslog, syslog-ng, snmptrap, sshd, PostgreSQL, MariaDB, Kafka; each line is found byte for byte
-	@$(MAKE) --no-print-directory debian DEBIAN=snmp
-	deploy/unpack rsyslog syslog-ng openssh postgresql mariadb
-	E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/siem/collector/e2e -count 1 -v
-
-e2e-logs-short: build ## the same without databases
-	@$(MAKE) --no-print-directory debian DEBIAN=snmp
-	deploy/unpack rsyslog
-	E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/siem/collector/e2e -count 1 -short
-
-BENCH_PCAP ?= $(CURDIR)/.cache/bench.pcap
-BENCH_RULES ?= $(abspath $(firstword $(wildcard $(DATA_DIR)/rules/etopen*2025*.tar.gz)))
-BENCH_HYPERSCAN := $(CURDIR)/.cache/bench-hyperscan
-bench-burst: ## ten minutes of packets with their events stored: at least 85 % of the speed without (BENCH_PCAP, BENCH_RULES; BENCH_BURST=1m is shorter)
-	BENCH_PCAP=$(BENCH_PCAP) BENCH_RULES=$(BENCH_RULES) BENCH_BURST=$${BENCH_BURST:-10m} go test ./node/siem/sensor -count 1 -timeout 60m -run '^TestBurst$$' -v
-
-bench-packets: link-pcap ## packets a second on two captures (built when missing), beside Suricata if SURICATA names it or it is on PATH; HYPERSCAN=1 adds that build; writes docs/bench-packets.md
-	@$(MAKE) --no-print-directory debian DEBIAN="tcpreplay wireshark-common python3 $(if $(HYPERSCAN),libhyperscan-dev)"
-	$(if $(HYPERSCAN),CGO_ENABLED=1 go test -c -tags hyperscan -o $(BENCH_HYPERSCAN) ./node/siem/offline/detect)
-	BENCH_PCAP=$(BENCH_PCAP) BENCH_MIX=$(LINK_PCAP) BENCH_HYPERSCAN=$(if $(HYPERSCAN),$(BENCH_HYPERSCAN)) ROUNDS=$(ROUNDS) BENCH_WRITE=1 \
-		$(AS_SHIPPED) ./node/siem/offline/detect -count 1 -timeout 60m -run '^TestBenchPackets$$' -v
 
 protocols: ## write the golden files and docs/protocols.md from the captures
 	go test ./capture/proto/registry -count 1 -update
@@ -284,34 +251,6 @@ lab-short: ## three scenes of one without move and upgrade, and a small province
 	@$(MAKE) --no-print-directory lab SEED=7 SCENES=3 LAB=-short
 	bin/fengsui demo --shape 1,2,4 --once --json
 
-.PHONY: e2e-province
-SHAPE ?= 1,2,8
-e2e-province: build ## a province (SHAPE, 1,2,8) is run from above: one command configures all counties, and five faults are five rows; as root
-	E2E_BINARY=$(CURDIR)/bin/fengsui FENGSUI_SHAPE=$(SHAPE) $(AS_SHIPPED) -exec 'unshare -m' ./node/cli/demo -count 1 -timeout 30m -run '^TestProvinceIsRunFromAbove$$' -v
-
-.PHONY: e2e-years e2e-years-short
-e2e-years: ## a province, a city and two counties through three years of stepped clocks, with a full disk, a dead city and a restore
-	FENGSUI_YEARS_PROGRAM=$(CURDIR)/.cache/years/fengsui $(AS_SHIPPED) -exec 'unshare -rm' ./node/cli/demo -count 1 -timeout 2h -run '^TestThreeYears$$' -v $(YEARS)
-e2e-years-short: ## five months with the same bad days
-	@$(MAKE) --no-print-directory e2e-years YEARS=-short
-
-bench-county: build ## what a whole county costs with BENCH_RULES, 48 alerts and 200 lines of logs a second
-	E2E_BINARY=$(CURDIR)/bin/fengsui BENCH_RULES=$(BENCH_RULES) $(AS_SHIPPED) ./node/cli/demo -count 1 -run '^TestWholeCounty$$' -v
-
-.PHONY: bench-storage-return
-bench-storage-return: build ## how long a killed storage node with EVENTS (10,000,000) lines takes to come back, with and without its disk
-	STORAGE_EVENTS=$(or $(EVENTS),10000000) E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/siem/collector/e2e -count 1 -timeout 2h -run MeasureReturn -v
-
-.PHONY: bench-hosts
-bench-hosts: build ## what an agent costs its host, and 5 000 of them their node; as root
-	E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/feature/agent -run '^$$' -bench . -benchtime 1x -timeout 30m
-
-bench-peers: ## the cascade beside NATS JetStream and Raft beside etcd, by turns: the table of docs/benchmarks.md
-	deploy/unpack etcd
-	$(AS_SHIPPED) -c -o .cache/node.test ./node/internal/integration
-	@go version; grep -m1 'model name' /proc/cpuinfo || true
-	cd deploy/bench && CGO_ENABLED=0 $(CURDIR)/.cache/servers/etcd/run go run -trimpath . -nodes $(CURDIR)/.cache/node.test
-
 FUZZTIME ?= 20s
 FUZZJOBS ?= 1
 fuzz: ## every fuzz target (of PACKAGES) for FUZZTIME (20s), FUZZJOBS (1) at once; a stopped run continues, and AGAIN=1 starts anew
@@ -327,22 +266,6 @@ $(PAGES): $(NODE_MODULES) $(CONSOLE_SOURCES)
 $(API_TYPES): $(NODE_MODULES) docs/openapi.json
 	cp docs/openapi.json $(WEB)/openapi.json
 	cd $(WEB) && npm run --silent types
-.PHONY: e2e-console-whole
-e2e-console-whole: build ## what people do with the console, in Debian's Chromium against the demo
-	@$(MAKE) --no-print-directory debian DEBIAN="chromium nftables iproute2 fonts-noto-cjk"
-	deploy/unpack openssh postgresql
-	@$(MAKE) --no-print-directory check-programs CHECK_TARGETS=linux-$$(go env GOARCH)
-	node $(WEB)/e2e/run.mjs --screens .cache/screens
-e2e-console: e2e-console-whole ## the same, and then renews docs/screens
-	@$(MAKE) --no-print-directory debian DEBIAN=pngquant
-	node $(WEB)/e2e/officer-day.mjs bin/fengsui .cache/screens
-	for picture in docs/screens/*.png; do \
-		new=.cache/screens/$${picture##*/}; \
-		[ ! -f $$new ] || pngquant --force --output $$picture 64 $$new || exit; \
-	done
-e2e-console-short: build ## the most important of that in a minute, without pictures
-	@$(MAKE) --no-print-directory debian DEBIAN="chromium fonts-noto-cjk"
-	node $(WEB)/e2e/run.mjs --short
 # The file records that the console's tests have passed. They also read the manual.
 test-console: .cache/console-tests-passed
 	@true
@@ -355,7 +278,22 @@ $(NODE_MODULES): $(WEB)/package-lock.json
 	@touch $@
 
 include deploy/deploy.mk
--include deploy/make/*.mk
+include $(addprefix deploy/make/,compat.mk bench.mk e2e.mk examples.mk load.mk scores.mk)
+
+# NAME counts only on the command line, because WSL sets it in the environment. Recipes and nested makes do not get it.
+CHOSEN := $(if $(filter command line,$(origin NAME)),$(NAME))
+unexport NAME
+MAKEOVERRIDES := $(filter-out NAME=% NAME:=%,$(MAKEOVERRIDES))
+NAMED_RULES := $(shell grep -ohE '^(bench|e2e)-[a-z0-9-]+' $(MAKEFILE_LIST))
+CHOSEN_RULE = $(if $(word 2,$(CHOSEN)),,$(filter $(NAMED_RULES),$(1)-$(CHOSEN)))
+LIST_NAMES = $(DESCRIPTIONS) | sed -n 's/^  make $@-/  make $@ NAME=/p'
+REFUSE_NAME = { $(LIST_NAMES); echo "make $@: NAME must be one of these"; } >&2; exit 1
+
+.PHONY: bench e2e $(NAMED_RULES)
+bench: $(call CHOSEN_RULE,bench) ## run the benchmark NAME; without NAME, list them
+e2e: $(call CHOSEN_RULE,e2e) ## run the end-to-end test NAME; without NAME, list them
+bench e2e:
+	@$(if $^,,$(if $(CHOSEN),$(REFUSE_NAME),$(LIST_NAMES)))
 
 clean: ## remove what was built
 	rm -rf bin dist .cache node/console/dist/* $(WEB)/node_modules

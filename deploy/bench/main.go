@@ -1,7 +1,7 @@
 // Command bench runs Fengsui, NATS JetStream and etcd in turn on the same workload (package workload), and prints the
 // table of docs/benchmarks.md.
 //
-// It is a separate module, so that the compared systems never become dependencies of the product. `make bench-peers`
+// It is a separate module, so that the compared systems never become dependencies of the product. `make bench NAME=peers`
 // builds its prerequisites.
 package main
 

@@ -63,7 +63,7 @@ func (n *network) awaitCarrier(site, want string) {
 func TestSitesAndAgentsWorkWithoutUDP(t *testing.T) {
 	binary := os.Getenv("E2E_BINARY")
 	if binary == "" {
-		t.Skip("needs the built program: make e2e-carriers")
+		t.Skip("needs the built program: make e2e NAME=carriers")
 	}
 	testenv.Root(t)
 	testenv.Programs(t, "ip", "nft")

@@ -13,5 +13,5 @@
 // fingerprints may differ. A command must succeed unless an error line is printed for it. Read-only and backup commands
 // are retried until their output matches, as a user would do.
 //
-// The tests run only if E2E_BINARY names the program; see deploy/deploy.mk.
+// The tests run only if E2E_BINARY names the program; see deploy/make/e2e.mk.
 package e2e

@@ -28,7 +28,7 @@ func TestSetupEncryptsAnEmptyDiskInAGuest(t *testing.T) {
 	}
 	program := os.Getenv("E2E_BINARY")
 	if os.Getenv("LUKS_GUEST") == "" || program == "" || runtime.GOARCH != "amd64" {
-		t.Skip("boots a virtual machine on x86-64 (make e2e-luks)")
+		t.Skip("boots a virtual machine on x86-64 (make e2e NAME=luks)")
 	}
 	disk, err := os.Create(filepath.Join(t.TempDir(), "disk"))
 	if err != nil {
@@ -100,8 +100,8 @@ func checkSetup(t *testing.T) {
 	crypttab, errCrypttab := os.ReadFile("/etc/crypttab")
 	fstab, errFstab := os.ReadFile("/etc/fstab")
 	uuid := strings.TrimSpace(expect(t, "cryptsetup luksUUID /dev/vda", true, ""))
-	if string(crypttab) != "fengsui-data UUID="+uuid+" /key luks\n" ||
-		string(fstab) != "# tables\n/dev/mapper/fengsui-data /data ext4 defaults 0 2\n" {
+	if string(crypttab) != "fengsui-data UUID="+uuid+" /key luks,nofail\n" ||
+		string(fstab) != "# tables\n/dev/mapper/fengsui-data /data ext4 nofail,x-systemd.device-timeout=0 0 2\n" {
 		t.Errorf("crypttab is %q (%v), and fstab %q (%v)", crypttab, errCrypttab, fstab, errFstab)
 	}
 

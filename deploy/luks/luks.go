@@ -137,10 +137,11 @@ func (v *Volume) mountAtBoot(ctx context.Context, device string) error {
 	if key == "" {
 		key = "none"
 	}
-	if err := appendLine("/etc/crypttab", fmt.Sprintf("%s UUID=%s %s luks", mapperName, uuid, key)); err != nil {
+	// With nofail the machine boots without the passphrase. Only the node waits for the mount, without a time limit.
+	if err := appendLine("/etc/crypttab", fmt.Sprintf("%s UUID=%s %s luks,nofail", mapperName, uuid, key)); err != nil {
 		return err
 	}
-	return appendLine("/etc/fstab", fmt.Sprintf("%s %s ext4 defaults 0 2", mapperDevice, v.MountPoint))
+	return appendLine("/etc/fstab", fmt.Sprintf("%s %s ext4 nofail,x-systemd.device-timeout=0 0 2", mapperDevice, v.MountPoint))
 }
 
 // appendLine adds a line to a table, which may be missing or lack its last line break.

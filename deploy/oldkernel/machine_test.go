@@ -47,7 +47,7 @@ type machine struct {
 func onMachine(t *testing.T, kernel string, test func(*machine)) {
 	t.Helper()
 	if os.Getenv(binaryVariable) == "" {
-		t.Skip("needs the built program (make e2e-old-kernels)")
+		t.Skip("needs the built program (make e2e NAME=old-kernels)")
 	}
 	testenv.Root(t)
 	testenv.Programs(t, "ip", "nft", "curl")

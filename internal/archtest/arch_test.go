@@ -112,7 +112,7 @@ var fences = []struct {
 		[]string{"gmcrypto"},
 		"one room owns the SM primitives, so a crypto card can replace them",
 	},
-	{"github.com/tjfoc/gmsm", []string{"gmcrypto/crosscheck"}, "the second implementation is for cross-checks only"},
+	{"github.com/tjfoc/gmsm", []string{"gmcrypto/crosscheck"}, "one package compares the two implementations"},
 	{"github.com/quic-go/quic-go", []string{"federation/link"}, "the carrier can change without anyone noticing"},
 	{
 		"github.com/hashicorp/raft",
@@ -127,11 +127,12 @@ var fences = []struct {
 	},
 	{
 		"github.com/gopacket/gopacket",
-		[]string{"capture/source"},
-		"decoded types are ours, so the hot path stays ours",
+		[]string{"capture/source", "node/siem/forensics/transcript", "node/feature/assets/portscan"},
+		"it shows stored packets and builds probes; the sensor's hot path has its own decoder",
 	},
 	{"github.com/hillu/go-yara", []string{"analyze/yara"}, "cgo stays behind one build tag in one package"},
 	{"github.com/cilium/ebpf", []string{"node/feature/agent/activity"}, "one place loads programs into a kernel"},
+	{"github.com/alexbrainman/odbc", []string{"capture/logs/sqltable/unixodbc"}, "cgo stays behind one build tag in one package"},
 	{"github.com/google/nftables", []string{"node/siem/enforce"}, "only one place may touch a firewall"},
 	{
 		"github.com/goccy/go-yaml",
@@ -202,6 +203,11 @@ var fences = []struct {
 		"www.velocidex.com/golang/oleparse",
 		[]string{"analyze/specimen/dissect"},
 		"it can be made to loop: it runs in a confined child",
+	},
+	{
+		"www.velocidex.com/golang/regparser",
+		[]string{"node/feature/compromise/collect/winregistry"},
+		"it can be made to loop: one place bounds its reads",
 	},
 	{"github.com/chromedp", []string{"node/feature/website/browser"}, "one place drives a browser, and confines it"},
 	{"github.com/go-webauthn", []string{"node/auth/user/passkey"}, "one place reads what devices sign"},

@@ -40,6 +40,21 @@ func TestWidelyImportedPackagesStayLight(t *testing.T) {
 	}
 }
 
+func TestHostProgramsLinkNeitherGopacketNorTheSecondSM2(t *testing.T) {
+	testenv.EnterRepository(t)
+	imports := map[string][]string{}
+	for _, p := range packages(t) {
+		imports[p.ImportPath] = p.Imports
+	}
+	for _, folder := range []string{"node/cli/fengsui-agent", "node/cli/fengsui-check"} {
+		for _, library := range []string{"github.com/gopacket/gopacket", "github.com/tjfoc/gmsm"} {
+			if chain := findImportChain(imports, module+"/"+folder, library, map[string]bool{}); chain != nil {
+				t.Errorf("%s links %s: %s", folder, library, strings.Join(chain, " → "))
+			}
+		}
+	}
+}
+
 // findImportChain returns the imports that lead from a package to a library, or nil if none do.
 func findImportChain(imports map[string][]string, from, library string, seen map[string]bool) []string {
 	if within(from, library) {

@@ -27,6 +27,7 @@ var foreign = []string{
 	"node/infra/spreadsheet", "node/soc/cases/casefile", "node/soc/report",
 	"analyze/webattack", "analyze/apiwatch", "analyze/dataclass", "node/infra/textextract",
 	"analyze/override", "node/site/policy/rulefile", "node/feature/threatintel/sharing",
+	"node/siem/forensics/transcript", "gmcrypto/crosscheck",
 }
 
 // unparsed are the packages below capture/proto that read no bytes themselves.

@@ -176,6 +176,51 @@ func TestEveryShownRequirementNamesATestThatCIRuns(t *testing.T) {
 	}
 }
 
+// TestNationalClausesAgreeWithTheRequirements checks the states and counts of the table of GB/T 42583.
+func TestNationalClausesAgreeWithTheRequirements(t *testing.T) {
+	testenv.EnterRepository(t)
+	stateNames := []string{"shown", "mock", "not the program's", "open"}
+	states := map[string]string{}
+	for state, rows := range readRequirements(t).states() {
+		for _, row := range rows {
+			for clause := range strings.SplitSeq(row[0], ", ") {
+				states[clause] = stateNames[state]
+			}
+		}
+	}
+	text, err := os.ReadFile("docs/gbt-42583.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	runs := testsOfCI(t)
+	testName := regexp.MustCompile(`Test\w+`)
+	counts := map[string]int{}
+	for _, m := range regexp.MustCompile(`(?m)^\| ([67]\..*) \| (\w+) \| .+ \| (\w+) \| (.+) \|$`).FindAllStringSubmatch(string(text), -1) {
+		clause, level, state, evidence := m[1], m[2], m[3], m[4]
+		counts[level]++
+		counts[level+state]++
+		switch {
+		case strings.HasPrefix(evidence, "D-"):
+			for cited := range strings.SplitSeq(evidence, ", ") {
+				if state != states[cited] {
+					t.Errorf("%s: got the state %q, want %q as for %s", clause, state, states[cited], cited)
+				}
+			}
+		case state != "open":
+			tests := testName.FindAllString(evidence, -1)
+			if len(tests) == 0 || slices.ContainsFunc(tests, func(name string) bool { return !runs[name] }) {
+				t.Errorf("%s: got %q, want tests that .ci/run runs", clause, tests)
+			}
+		}
+	}
+	for level, total := range map[string]int{"basic": 91, "enhanced": 24} {
+		want := fmt.Sprintf("| %s | %d | %d | %d | %d |", level, total, counts[level+"shown"], counts[level+"mock"], counts[level+"open"])
+		if counts[level] != total || !strings.Contains(string(text), want) {
+			t.Errorf("got %d %s clauses, want %d and the line %q", counts[level], level, total, want)
+		}
+	}
+}
+
 // testsOfCI returns the names of the Go tests, and of the console's test files, that .ci/run runs.
 func testsOfCI(t *testing.T) map[string]bool {
 	t.Helper()
@@ -184,13 +229,15 @@ func testsOfCI(t *testing.T) map[string]bool {
 	if err := errors.Join(errChecks, errSkips); err != nil {
 		t.Fatal(err)
 	}
+	// The list of skips calls make e2e NAME=logs by its rule, e2e-logs.
+	rules := strings.ReplaceAll(string(checks), " NAME=", "-")
 	entries := regexp.MustCompile(`(?m)^([^#\s]\S*) +(Test\S*) +(\S+)`).FindAllStringSubmatch(string(skips), -1)
 	byHand := func(folder, test string) bool {
 		for _, e := range entries {
 			if matches, _ := path.Match(e[2], test); matches && e[1] == folder {
 				target, isMake := strings.CutPrefix(e[3], "make:")
 				called := regexp.MustCompile(`(?m)^\w\S* +\w+ +\w+ +` + regexp.QuoteMeta(target) + `( |$)`)
-				return strings.HasPrefix(e[3], "env:") || isMake && !called.Match(checks)
+				return strings.HasPrefix(e[3], "env:") || isMake && !called.MatchString(rules)
 			}
 		}
 		return false

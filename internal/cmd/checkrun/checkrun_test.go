@@ -17,6 +17,7 @@ func TestBadLinesAreRefusedWithTheirNumber(t *testing.T) {
 	for _, line := range []string{
 		"a turn main", "a sometimes main lint", "a changed main lint", "a turn main lint node",
 		"tests always main test", "tests turn main lint", "race changed main lint ./...",
+		"a turn main e2e", "a turn main bench ROUNDS=1", "a turn main e2e NAME=",
 	} {
 		if _, err := parseParts(good + line); err == nil || !strings.Contains(err.Error(), "checks.txt:4:") {
 			t.Errorf("%q: got the error %v, want one about line 4", line, err)
@@ -138,10 +139,10 @@ func TestListedChecksExistAndRunEverySkippedTest(t *testing.T) {
 	isFixed := map[string]bool{}
 	for _, p := range parts {
 		for _, c := range p.checks {
-			isListed[c.target] = true
-			isFixed[c.target] = p.isFixed()
-			if !strings.Contains(makefiles, "\n"+c.target+":") {
-				t.Errorf("there is no target %s", c.target)
+			isListed[c.ruleName()] = true
+			isFixed[c.ruleName()] = p.isFixed()
+			if !strings.Contains(makefiles, "\n"+c.ruleName()+":") {
+				t.Errorf("there is no target %s", c.ruleName())
 			}
 		}
 	}

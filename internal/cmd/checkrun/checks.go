@@ -37,6 +37,16 @@ type check struct {
 	packages  []string // set by assignPackages
 }
 
+// ruleName returns the rule of the Makefile that a check runs: e2e-logs for make e2e NAME=logs.
+func (c check) ruleName() string {
+	for _, variable := range c.variables {
+		if name, ok := strings.CutPrefix(variable, "NAME="); ok {
+			return c.target + "-" + name
+		}
+	}
+	return c.target
+}
+
 func parseParts(text string) ([]part, error) {
 	var parts []part
 	for i, line := range strings.Split(text, "\n") {
@@ -68,8 +78,12 @@ func parseLine(fields []string) (part, error) {
 		case strings.Contains(arg, "="):
 			c.variables = append(c.variables, arg)
 		default:
-			return part{}, fmt.Errorf("got %q, want NAME=VALUE or ./PACKAGE", arg)
+			return part{}, fmt.Errorf("got %q, want VARIABLE=VALUE or ./PACKAGE", arg)
 		}
+	}
+	// Without a name these two only print a list, so the check would always pass.
+	if rule := c.ruleName(); rule == "bench" || rule == "e2e" || strings.HasSuffix(rule, "-") {
+		return part{}, fmt.Errorf("%s needs a NAME", c.target)
 	}
 	p := part{name: fields[0], when: when(fields[1]), checks: []check{c}}
 	if !slices.Contains([]when{prepare, always, whenChanged, inTurn, withData}, p.when) {
@@ -91,8 +105,8 @@ func mergePart(parts []part, line part) ([]part, error) {
 		return nil, fmt.Errorf("%s is %q here, and %q above", line.name, line.when, parts[at].when)
 	case line.when == whenChanged:
 		return nil, errors.New("a part for changed packages has only one check")
-	case slices.ContainsFunc(parts[at].checks, func(c check) bool { return c.target == line.checks[0].target }):
-		return nil, fmt.Errorf("%s is listed twice", line.checks[0].target)
+	case slices.ContainsFunc(parts[at].checks, func(c check) bool { return c.ruleName() == line.checks[0].ruleName() }):
+		return nil, fmt.Errorf("%s is listed twice", line.checks[0].ruleName())
 	}
 	parts[at].checks = append(parts[at].checks, line.checks...)
 	return parts, nil

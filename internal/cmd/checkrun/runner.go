@@ -144,7 +144,7 @@ func (r *runner) runCheck(ctx context.Context, s step, c check) result {
 		return notFinished
 	}
 	started := time.Now()
-	logFile := filepath.Join(r.logDir, s.name+"."+c.target+".log")
+	logFile := filepath.Join(r.logDir, s.name+"."+c.ruleName()+".log")
 	output, err := r.runLogged(ctx, c, buildMakeArgs(s, c), logFile)
 	res := passed
 	details := strings.Join(testTotals.FindAllString(output, -1), "")
@@ -160,7 +160,7 @@ func (r *runner) runCheck(ctx context.Context, s step, c check) result {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	fmt.Fprintf(r.out, "%-4s  %s: %s\n%s", res, c.target, time.Since(started).Round(time.Second), details)
+	fmt.Fprintf(r.out, "%-4s  %s: %s\n%s", res, c.ruleName(), time.Since(started).Round(time.Second), details)
 	return res
 }
 

@@ -336,3 +336,15 @@ func TestStoppedMakeLeavesNoProcess(t *testing.T) {
 		t.Errorf("got %q and the error %v, want every process to start and then to close its output", line, err)
 	}
 }
+
+func TestNamesOfOneTargetHaveTheirOwnLogs(t *testing.T) {
+	runOnFakeMachine(t, func(m *fakeMachine) {
+		m.checks = "links turn main e2e NAME=carriers\nlinks turn main e2e NAME=folders"
+		m.wantRun(m.newRunner().runNamed(m.Context(), []string{"links"}), "e2e e2e", nil)
+		for _, log := range []string{"links.e2e-carriers.log", "links.e2e-folders.log"} {
+			if _, err := os.Stat(filepath.Join(m.dir, log)); err != nil {
+				m.Error(err)
+			}
+		}
+	})
+}

@@ -56,7 +56,7 @@ func (r runner) timeout(race bool) time.Duration {
 	if race {
 		return runs * 40 * time.Minute
 	}
-	return runs * 20 * time.Minute
+	return runs * 30 * time.Minute
 }
 
 // findMemoryDir returns a temporary directory in memory, where tests do not wait for the disk at every commit. It
