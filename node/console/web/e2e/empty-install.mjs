@@ -68,7 +68,7 @@ async function startNetwork() {
 }
 
 /** Sets up a site and runs `test` with the helpers below. It then checks that nothing was restarted or edited, and ends the process. */
-export async function onEmptyInstall(test) {
+export async function onEmptyInstall(test, setupFlags = []) {
   const [program, pictures] = process.argv.slice(2).map((path) => resolve(path))
   const folder = enterNamespaces()
   const began = Date.now()
@@ -79,7 +79,7 @@ export async function onEmptyInstall(test) {
 
   const network = await startNetwork()
   const inServerNetwork = async (command, ...args) => (await execute(command, args, { cwd: folder, env: { PATH: `${process.env.PATH}:/usr/sbin` } })).stdout
-  const said = await inServerNetwork(program, 'setup', '--data', '.')
+  const said = await inServerNetwork(program, 'setup', '--data', '.', ...setupFlags)
   assert.match(said, /恢复密钥：\w{5}-/)
   const link = /https:\S+/.exec(said)[0]
   const pid = Number(/kill (\d+)/.exec(said)[1])
@@ -98,6 +98,7 @@ export async function onEmptyInstall(test) {
     await test({
       ...network,
       page,
+      program,
       folder,
       step,
       /** Runs a program beside the node and the web server, and returns its output. */

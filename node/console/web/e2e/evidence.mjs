@@ -198,6 +198,8 @@ try {
     await picture('alert-evidence')
     await press('报文列表')
     await sees('.packets', 'SYN ACK')
+    await page.locator('.packets button').first().click()
+    await sees('.packet-layers', '目的端口')
     await press('本会话日志')
     await sees('.session-events', '/help.jsp')
   })

@@ -39,6 +39,7 @@ const byRole = {
     ...views('/situation', '', '/wall'),
     ...views('/compromised', '', '/attackers', '/accounts', '/check'),
     ...['story', 'identity', 'history'].map((view) => first('/compromised/hosts?limit=1', ({ hosts }) => `/compromised/${hosts[0].id}?view=${view}`)),
+    first('/compromised/campaigns', ({ campaigns }) => `/compromised/campaigns/${campaigns[0].id}`),
     first('/compromised/attackers?limit=1', ({ attackers }) => `/compromised/attackers/${attackers[0].address}`),
     first('/compromised/accounts?limit=1', ({ accounts: [{ name, site }] }) => `/compromised/account?${new URLSearchParams({ name, site })}`),
     ...views('/alerts', '', '?view=noisy'),

@@ -29,7 +29,7 @@ function listPhishingLogs() {
 }
 
 /** Checks the open page on a phone and on a desk. */
-async function checkBothWidths({ page, picture }, name) {
+export async function checkBothWidths({ page, picture }, name) {
   const sizes = { [`${name}-phone`]: { width: 390, height: 844 }, [name]: page.viewportSize() }
   for (const [pictureName, size] of Object.entries(sizes)) {
     await page.setViewportSize(size)

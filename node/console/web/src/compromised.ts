@@ -69,6 +69,7 @@ export const hostLink = (id: string, query = {}): RouteLocationRaw => ({
   params: { id },
   query,
 })
+export const campaignLink = (id: string): RouteLocationRaw => ({ name: 'compromised-campaign', params: { id } })
 export const attackerLink = (address: string): RouteLocationRaw => ({
   name: 'compromised-attacker',
   params: { address },

@@ -67,6 +67,13 @@ const routes: RouteRecordRaw[] = [
     meta: { right: 'alerts', rail: 'compromised' },
   },
   {
+    path: '/compromised/campaigns/:id',
+    name: 'compromised-campaign',
+    props: true,
+    component: () => import('./pages/campaigns/CampaignPage.vue'),
+    meta: { right: 'alerts', rail: 'compromised' },
+  },
+  {
     path: '/compromised/accounts',
     component: () => import('./pages/compromised/AccountList.vue'),
     meta: { right: 'alerts', rail: 'compromised', tab: 'compromised.tab.accounts' },

@@ -49,6 +49,28 @@ export default async function ({ step, person, demo, open, check, call, until })
     { short: true },
   )
 
+  await step('the wall draws an intrusion across sites, with and without a map', async () => {
+    const page = await person('leader')
+    const first = new Date().toISOString()
+    const spread = [
+      { site: '440111', first, hosts: 1, from: '440106' },
+      { site: '440106', first, hosts: 2 },
+      { site: '440100', first, hosts: 1, from: '440106', attacked: true },
+    ]
+    const campaign = { threat: { zh: '远控木马', en: 'Trojan' }, sites: spread.map((s) => s.site), hosts: 4, spread }
+    const summary = await call(page, 'GET', '/compromised/summary')
+    await page.route('**/api/v1/compromised/summary*', (route) => route.fulfill({ json: { ...summary, campaigns: [campaign] } }))
+    await page.setViewportSize(wallSize)
+    for (const path of ['/situation/wall', '/situation/wall?scope=440100']) {
+      await open(page, path, '.site-spread')
+      assert.deepEqual(await page.locator('.site-spread b').allInnerTexts(), ['白云区', '天河区', '广州市'])
+      assert.equal(await page.locator('.site-spread .arc.shared').count(), 1)
+      assert.equal(await page.locator('.site-spread .arc[marker-end]').count(), 1)
+      assert.deepEqual(await page.evaluate(findWallFaults), [])
+    }
+    await page.context().close()
+  })
+
   await step('the home page counts the groups that the alert list has', async () => {
     const page = await person('duty')
     const answer = page.waitForResponse('**/api/v1/triage/groups?*')
@@ -83,7 +105,7 @@ export default async function ({ step, person, demo, open, check, call, until })
 }
 
 /** Runs in the page. It lists the wall's controls, its text below 18 px, and its columns that overflow. */
-function findWallFaults() {
+export function findWallFaults() {
   const visible = [...document.querySelectorAll('.wall *')].filter((e) => e.checkVisibility())
   const hasText = (e) => [...e.childNodes].some((n) => n.nodeType === n.TEXT_NODE && n.data.trim())
   const isSmall = (e) => hasText(e) && parseFloat(getComputedStyle(e).fontSize) * e.currentCSSZoom < 18

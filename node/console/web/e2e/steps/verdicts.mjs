@@ -119,7 +119,7 @@ async function testTickets(stage) {
   })
 }
 
-async function testRelays({ step, person, demo, open, check }) {
+async function testRelays({ step, person, demo, open, check, until }) {
   const forwarder = '10.106.11.54'
   async function declared() {
     const lines = (await demo.cli('county', 'relay', 'list', '--json')).split('\n').filter(Boolean)
@@ -160,5 +160,20 @@ async function testRelays({ step, person, demo, open, check }) {
     await page.click('dialog .remove')
     await sees(page, '.empty', '尚未登记中转设备')
     assert.deepEqual(await declared(), [])
+  })
+
+  await step('the province previews a scanner, declares it for all sites, and withdraws it', async () => {
+    const scanner = '10.0.9.5'
+    const page = await person('security')
+    await open(page, '/assets/relays')
+    await press(page, 'main header', '登记全网扫描器')
+    await page.fill('dialog [name=address]', scanner)
+    await press(page, 'dialog', '预览影响')
+    await sees(page, 'dialog', '最近 7 天没有它的告警')
+    await press(page, 'dialog', '登记')
+    await until('the county has it', async () => (await declared()).includes(`${scanner} scanner`))
+    await press(page, '.list', '撤销')
+    await press(page, 'dialog', '撤销')
+    await until('the county has dropped it', async () => !(await declared()).includes(`${scanner} scanner`))
   })
 }

@@ -33,6 +33,8 @@ import {
   isUrgent,
   formatGradingReasons,
 } from '../cases'
+import { campaignLink } from '../compromised'
+import { hasRight } from '../session'
 import { useKeys } from '../keys'
 import LevelFlag from '../parts/LevelFlag.vue'
 import PageHeader from '../parts/PageHeader.vue'
@@ -157,6 +159,13 @@ useKeys([
         <b v-if="view.drill" class="tag">{{ t('cases.drill') }}</b>
       </template>
       <template #end>
+        <RouterLink
+          v-if="view.campaign_hosts?.[0]?.id && !view.closed && hasRight('alerts')"
+          class="button"
+          :to="campaignLink(view.campaign_hosts[0].id)"
+        >
+          {{ t('campaign.name') }}
+        </RouterLink>
         <span v-if="view.closed" class="inline second">
           <Archive class="icon" aria-hidden="true" />
           {{ t('cases.archived', { at: formatDateTime(view.closed) }) }}

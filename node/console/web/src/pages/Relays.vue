@@ -14,6 +14,8 @@ import { hasRight } from '../session'
 import { formatMinute } from '../words/time'
 import EditDialog, { type Field } from './dispatch/EditDialog.vue'
 import { optionsOf } from './dispatch/dispatch'
+import ScannerDialog from './relays/ScannerDialog.vue'
+import ScannerList from './relays/ScannerList.vue'
 
 /**
  * Lists the relays that users have declared. A relay is a host that passes on the traffic of others, such as a proxy,
@@ -37,6 +39,7 @@ const { t } = useI18n()
 const { data, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/relays', o)), { every: 10_000 })
 const columns = computed(() => [t('relays.address'), t('relays.kind'), t('relays.note')])
 
+const isAddingScanner = ref(false)
 const edited = ref<Partial<Relay>>()
 // The address identifies a declaration, so it cannot be edited.
 const fields = (draft: Relay): Field[] => [
@@ -52,9 +55,14 @@ const remove = () => unwrap(client.DELETE('/api/v1/relays/{id}', { params: { pat
 <template>
   <SplitView :side="t('relays.suggested')">
     <Tabs>
+      <button v-if="hasRight('issue')" class="button small" @click="isAddingScanner = true">
+        {{ t('scanners.add') }}
+      </button>
       <AddButton v-if="hasRight('issue')" @click="edited = {}">{{ t('relays.add') }}</AddButton>
     </Tabs>
     <ErrorMessage :text="error" />
+    <ScannerList v-if="data?.scanners.length" :scanners="data.scanners" @changed="reload" />
+    <ScannerDialog v-if="isAddingScanner" @done="reload" @close="isAddingScanner = false" />
     <EmptyState v-if="data?.declared.length === 0" :title="t('relays.none')" :help="t('relays.help')" manual="relays" />
     <DataTable v-else v-slot="{ row }" class="list" :columns :rows="data?.declared" row-key="id">
       <td class="mono">

@@ -10,12 +10,13 @@ import KeyNumbers from './situation/KeyNumbers.vue'
 import LandMap from './situation/LandMap.vue'
 import LatestHosts from './situation/LatestHosts.vue'
 import Ranking from './situation/Ranking.vue'
+import SiteSpread from './situation/SiteSpread.vue'
 import SiteTopology from './situation/SiteTopology.vue'
 import SitesBelow from './situation/SitesBelow.vue'
 import UnlocatedNotice from './situation/UnlocatedNotice.vue'
 import { useOpenIncidents, useSituation } from './situation/situation'
 import { sum } from '../alert-stats'
-import { warningsInForce } from '../cases'
+import { joinParts, warningsInForce } from '../cases'
 import { now } from '../clock'
 import Logo from '../frame/Logo.vue'
 import { live } from '../live'
@@ -76,6 +77,18 @@ const origins = computed(() => {
     .sort((a, b) => b.n - a.n)
 })
 
+/** The widest intrusion across sites. While there is one, it takes the place of the hosts' trend. */
+const campaign = computed(() => situation.summary?.campaigns[0])
+const campaignNote = computed(() => {
+  const [widest, ...others] = situation.summary?.campaigns ?? []
+  if (!widest) return ''
+  return joinParts(
+    t('wall.campaign.extent', { sites: widest.sites.length, hosts: widest.hosts }),
+    localizedWording(widest.threat),
+    others.length > 0 && t('wall.campaign.others', { n: others.length }),
+  )
+})
+
 const scaleToFit = () => Math.min(innerWidth / 1280, innerHeight / 720)
 const scale = ref(scaleToFit())
 const resize = () => (scale.value = scaleToFit())
@@ -133,10 +146,11 @@ const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now
             :site="situation.site"
             :places="situation.places.map((place) => ({ ...place, to: undefined }))"
             :pulses="situation.pulses"
+            :spread="campaign?.spread ?? []"
           />
           <div v-else-if="situation.land === null" class="own">
             <PostureRadar v-if="posture" :posture />
-            <SitesBelow v-if="situation.hasSitesBelow" :site="situation.site" />
+            <SitesBelow v-if="situation.hasSitesBelow" :site="situation.site" :places="situation.places" />
             <SiteTopology v-else-if="situation.own" />
             <GroupTrend v-if="hasRight('alerts')" class="trend" :groups="situation.groups" :height="64" />
           </div>
@@ -151,11 +165,20 @@ const shift = computed(() => ['0 0', '2px 0', '2px 2px', '0 2px'][Math.floor(now
             <Coverage :situation :site="situation.site" />
           </section>
         </div>
-        <section class="bottom newest">
-          <h2>{{ t('latest_hosts.title') }}</h2>
-          <LatestHosts :hosts="situation.summary?.latest.slice(0, 4)" />
-        </section>
-        <HostTrend class="bottom" :days="situation.summary?.days" :height="88" :ticks="3" />
+        <div class="bottom" :class="{ 'with-campaign': campaign }">
+          <section>
+            <h2>{{ t('latest_hosts.title') }}</h2>
+            <LatestHosts :hosts="situation.summary?.latest.slice(0, 4)" />
+          </section>
+          <section v-if="campaign">
+            <h2 class="clip">
+              <span class="bad">{{ t('wall.campaign.title') }}</span>
+              <span class="note extent">{{ campaignNote }}</span>
+            </h2>
+            <SiteSpread :campaign />
+          </section>
+          <HostTrend v-else :days="situation.summary?.days" :height="88" :ticks="3" />
+        </div>
       </template>
     </div>
   </main>
@@ -254,11 +277,18 @@ h2 .note {
   grid-area: 2 / 1 / auto / -1;
 }
 .bottom {
+  display: grid;
+  grid-column: 1 / -1;
+  grid-template-columns: minmax(0, 1fr) 270px;
+  gap: 60px;
   padding-top: 8px;
   border-top: 1px solid var(--line);
 }
-.newest {
-  grid-column: 1 / 3;
-  padding-right: 60px;
+.with-campaign {
+  grid-template-columns: minmax(0, 1fr) 620px;
+  gap: 24px;
+}
+.extent {
+  margin-left: 8px;
 }
 </style>

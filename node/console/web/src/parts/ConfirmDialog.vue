@@ -9,6 +9,7 @@ withDefaults(
     title: string
     consequences?: string[]
     confirmLabel: string
+    cancelLabel?: string
     error?: string
     /** If false, the confirm button is disabled. */
     ready?: boolean
@@ -45,7 +46,7 @@ onUnmounted(() => opener?.focus())
       </label>
       <ErrorMessage :text="error ?? ''" />
       <p class="buttons">
-        <button type="button" class="button" @click="emit('cancel')">{{ t('word.cancel') }}</button>
+        <button type="button" class="button" @click="emit('cancel')">{{ cancelLabel ?? t('word.cancel') }}</button>
         <button class="button main" :class="{ danger }" :disabled="!ready || typed !== (confirm ?? '')">
           {{ confirmLabel }}
         </button>

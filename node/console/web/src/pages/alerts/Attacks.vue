@@ -64,6 +64,14 @@ const formatFirst = (parties: string[] = []) =>
   )
 const formatParties = (a: Attack) => joinWithArrow(formatFirst(a.attackers), formatFirst(a.victims))
 const stageLabel = (name?: string) => (name ? t(`attacks.stage.${name}`) : '–')
+function formatCourse({ stages, sites = [] }: Attack) {
+  const course = stages.map(stageLabel).join(' › ')
+  return sites.length > 1 ? `${course} · ${t('attacked_sites.count', { n: sites.length })}` : course
+}
+const explainLevel = ({ breached, stages, sites = [] }: Attack) =>
+  breached && stages.length > 1
+    ? t('attacks.severity_raised', { n: stages.length })
+    : t('attacked_sites.severity_raised', { n: sites.length })
 
 /** Sorts the most severe step first, because an incident is named after the first of its groups. */
 const stepsBySeverity = (a: Attack) => [...a.steps].sort((x, y) => x.level - y.level)
@@ -125,7 +133,7 @@ function mergeSteps(a: Attack) {
         >
           <SeverityIcon :severity="a.level" show-label />
           <span class="mono clip">{{ formatParties(a) }}</span>
-          <span class="way clip">{{ a.stages.map(stageLabel).join(' › ') }}</span>
+          <span class="way clip">{{ formatCourse(a) }}</span>
           <span v-if="a.breached" class="bad">{{ t('attacks.breached') }}</span>
           <span class="second">
             {{ t('attacks.alert_counts', { n: formatCount(a.groups), open: formatCount(a.open) }) }}
@@ -137,7 +145,7 @@ function mergeSteps(a: Attack) {
             <span v-for="victim in a.victims" :key="victim" class="tag mono">{{ entityOf(victim) }}</span>
             <span v-if="a.techniques" class="second">ATT&amp;CK</span>
             <span v-for="technique in a.techniques" :key="technique" class="tag mono">{{ technique }}</span>
-            <span class="way second">{{ a.raised ? t('attacks.severity_raised', { n: a.stages.length }) : '' }}</span>
+            <span class="way second">{{ a.raised ? explainLevel(a) : '' }}</span>
             <button v-if="hasRight('triage') && a.open" class="button small" @click="$emit('take', a.steps)">
               {{ t('alerts.action.take') }}
             </button>

@@ -19,6 +19,7 @@ import { hasRight } from '../../session'
 import { toast } from '../../toast'
 import { nameOf, siteOf, isUnreachable } from '../../tree'
 import { toBeijingTime, formatTime, formatCount, formatNames } from '../../words/format'
+import { loadHostsForExport } from '../compromised/spreadsheet'
 
 /**
  * The header of the alert list: the total, the controls, warnings about missing data, and a histogram over time. The
@@ -73,7 +74,8 @@ async function exportCsv() {
       params: { query: { ...query(), ...sorting, limit: 10_000 } },
     }),
   )
-  download('alerts.csv', new Blob([toCsv(toSpreadsheetRows(groups))], { type: 'text/csv' }))
+  const { hosts } = await loadHostsForExport({ scope: query().scope, state: ['open', 'contained', 'cleaned'] })
+  download('alerts.csv', new Blob([toCsv(toSpreadsheetRows(groups, hosts))], { type: 'text/csv' }))
   toast(t('alerts.exported', { n: formatCount(groups.length), all: formatCount(total) }))
 }
 </script>

@@ -20,7 +20,7 @@ const { t } = useI18n()
       <span class="note">{{ t('compromised.column.account') }}</span>
       <RouterLink class="mono" :to="accountLink(group.account, group.origin)">{{ group.account }}</RouterLink>
     </span>
-    <span v-if="group.sender" class="note">
+    <span v-if="group.sender" class="note" translate="no">
       {{ describeSender({ name: group.sender, input: group.input, trust: group.sender_trust }) }}
       {{ group.other_senders ? t('compromised.sender.others') : '' }}
     </span>

@@ -1,7 +1,8 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { attackerLink, type HostSummary } from '../../compromised'
+import { joinParts } from '../../cases'
+import { campaignLink, type HostSummary } from '../../compromised'
 import DataTable from '../../parts/DataTable.vue'
 import SideSection from '../../parts/SideSection.vue'
 import { siteOnly } from '../../scope'
@@ -10,14 +11,15 @@ import { useScope } from '../../url-state'
 import { formatCount, formatNames } from '../../words/format'
 import { formatDuration } from '../../words/time'
 import { localizedWording } from '../../words/wording'
+import { addressLink } from '../assets/assets'
 
 /**
  * Shows the campaigns, and ranks the sites by their median time to contain a compromised host, the slowest first. A
- * campaign is the same malware or controller (command-and-control server) on hosts of several sites.
+ * campaign is one intrusion on hosts of several sites.
  */
 const { summary } = defineProps<{ summary: HostSummary }>()
 const { t } = useI18n()
-const { site, scope } = useScope()
+const { site } = useScope()
 const maxControllers = 3
 
 const ranking = computed(() =>
@@ -37,21 +39,17 @@ const regionName = (code: string) =>
 <template>
   <SideSection class="campaigns" :title="t('compromised.campaigns.title')">
     <p v-if="!summary.campaigns.length" class="second">{{ t('compromised.campaigns.none') }}</p>
-    <div v-for="c in summary.campaigns" :key="c.query" class="campaign">
+    <div v-for="c in summary.campaigns" :key="c.id" class="campaign">
       <p class="spread">
-        <RouterLink :to="{ query: { scope: scope || undefined, q: c.query } }">
+        <RouterLink :to="campaignLink(c.id)">
           <b>{{ localizedWording(c.threat) }}</b>
         </RouterLink>
         <span class="second">{{ t('compromised.campaigns.size', { sites: c.sites.length, hosts: c.hosts }) }}</span>
       </p>
-      <p class="note">{{ formatNames(c.sites.map(nameOf)) }}</p>
+      <p class="note">{{ joinParts(c.family_only && t('campaign.family_name'), formatNames(c.sites.map(nameOf))) }}</p>
       <p v-if="c.controllers" class="controllers note">
         <span>{{ t('compromised.campaigns.controllers') }}</span>
-        <RouterLink
-          v-for="address in c.controllers.slice(0, maxControllers)"
-          :key="address"
-          :to="attackerLink(address)"
-        >
+        <RouterLink v-for="address in c.controllers.slice(0, maxControllers)" :key="address" :to="addressLink(address)">
           {{ address }}
         </RouterLink>
       </p>

@@ -90,6 +90,7 @@ const columns = computed(() => [
         <b>{{ a.address }}</b>
       </RouterLink>
       <p class="note" translate="no">{{ formatOrigin(a) }}</p>
+      <p v-if="a.sites && a.sites.length > 1" class="note">{{ t('attacked_sites.count', { n: a.sites.length }) }}</p>
     </td>
     <td :class="a.outcome === 'likely_succeeded' ? 'bad' : 'second'">{{ formatOutcome(a) }}</td>
     <ActivityCells :activity="a" />

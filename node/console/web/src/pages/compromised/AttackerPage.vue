@@ -1,6 +1,7 @@
 <script setup lang="ts">
-import { computed, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
 import ActivityFacts from './ActivityFacts.vue'
 import OrderDialog from './OrderDialog.vue'
 import { useOrders } from './orders'
@@ -21,10 +22,12 @@ import { addressLink } from '../assets/assets'
 import Verdict from '../intel/Verdict.vue'
 import { formatOrderKey, isActive } from '../orders/order'
 import OrderSummary from '../orders/OrderSummary.vue'
+import ScannerDialog from '../relays/ScannerDialog.vue'
 
 /** The page of one outside address: what it has done in the last seven days. */
 const { address } = defineProps<{ address: string }>()
 const { t } = useI18n()
+const router = useRouter()
 /** The sites that the user has selected; empty for all sites. */
 const { scope } = useScope()
 const params = () => ({ path: { address }, query: { scope: scope.value || undefined } })
@@ -45,6 +48,7 @@ const blocks = computed(() => blockList.data.value?.orders ?? [])
 watch(() => blocks.value.map((order) => order.sites.in_force).join(), refresh)
 watch([() => address, scope], () => (story.value = blockList.data.value = undefined))
 
+const isDeclaringScanner = ref(false)
 const orders = useOrders(blockList.reload)
 function proposeBlock() {
   const [title] = story.value!.attacker.titles
@@ -75,8 +79,19 @@ function proposeBlock() {
             {{ t('risk.view_alerts') }}
           </RouterLink>
           <RouterLink class="button" :to="addressLink(address)">{{ t('compromised.attackers.details') }}</RouterLink>
+          <button v-if="story && hasRight('issue')" class="button" @click="isDeclaringScanner = true">
+            {{ t('scanners.declare_this') }}…
+          </button>
         </template>
-        <template #below><OrderDialog :orders /></template>
+        <template #below>
+          <OrderDialog :orders />
+          <ScannerDialog
+            v-if="isDeclaringScanner"
+            :address
+            @done="router.push('/assets/relays')"
+            @close="isDeclaringScanner = false"
+          />
+        </template>
       </PageHeader>
       <LoadStatus :loaded="!!story" :error="rawError" :missing="t('compromised.missing.attacker')" />
     </template>

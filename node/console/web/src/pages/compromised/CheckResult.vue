@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import CheckCoverage from './CheckCoverage.vue'
 import { formatLogTime, type CheckAnswer } from './checks'
+import IntrusionFacts from './IntrusionFacts.vue'
 import MachineState from './MachineState.vue'
 import ProcessTree from './ProcessTree.vue'
 import StoryAnswers from './StoryAnswers.vue'
@@ -56,6 +58,7 @@ const fileColumns = computed(() => [
       <span class="tag">{{ t(`compromised.strength.${reason.strength}`) }}</span>
       {{ localizedWording(reason.text) }}
     </p>
+    <IntrusionFacts v-if="host.facts" :facts="host.facts" :partial="host.facts_partial" />
     <ProcessTree v-if="host.processes" :processes="host.processes" />
     <div class="note">
       <p v-if="host.logs.length">
@@ -67,6 +70,7 @@ const fileColumns = computed(() => [
         {{ t('compromised.check.missing', { log: localizedWording(log) }) }}
       </p>
     </div>
+    <CheckCoverage :host />
   </ContentSection>
   <ContentSection v-if="result.timeline.length" :title="t('compromised.check.timeline')">
     <DataTable v-slot="{ row }" class="timeline" :columns="timelineColumns" :rows="result.timeline">

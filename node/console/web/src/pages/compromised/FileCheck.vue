@@ -145,6 +145,7 @@ const columns = computed(() => [
       <span class="second">{{ t('kept_checks.attached') }}</span>
       <CheckAttachments :check="kept.check" @detach="detach" />
     </p>
+    <p v-if="kept.check.unlisted" class="warn">{{ t('kept_checks.unlisted', { n: kept.check.unlisted }) }}</p>
   </ContentSection>
   <ContentSection v-else-if="shown">
     <p class="spread">

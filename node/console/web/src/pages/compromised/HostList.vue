@@ -2,6 +2,7 @@
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
 import AcrossSites from './AcrossSites.vue'
+import ExportButton from './ExportButton.vue'
 import HostRows from './HostRows.vue'
 import { pageSize } from './recent'
 import PageLayout from './PageLayout.vue'
@@ -113,6 +114,7 @@ const kinds = computed(() => {
         :placeholder="t('compromised.filter.search')"
       />
       <button v-if="isFiltered" class="link" @click="clearFilter">{{ t('alerts.clear_all') }}</button>
+      <ExportButton v-if="isStaff && data?.total" :query="query()" />
     </div>
     <LoadStatus :loaded="!!data" :error="rawError ?? summaryError" />
     <HostRows v-if="data?.total" :hosts="data.hosts" />

@@ -8,6 +8,7 @@ import HostFacts from './HostFacts.vue'
 import HostIdentity from './HostIdentity.vue'
 import HostIsolation from './HostIsolation.vue'
 import HostReasons from './HostReasons.vue'
+import IntrusionFacts from './IntrusionFacts.vue'
 import KeptChecks from './KeptChecks.vue'
 import NextSteps from './NextSteps.vue'
 import OrderDialog from './OrderDialog.vue'
@@ -31,6 +32,7 @@ import { useEnumParam } from '../../url-state'
 import { translateServerText } from '../../words/server-text'
 import { localizedWording } from '../../words/wording'
 import { addressLink } from '../assets/assets'
+import HostCampaign from '../campaigns/HostCampaign.vue'
 import HistoryEntries from '../orders/HistoryEntries.vue'
 
 /** The page of a compromised host: its timeline, evidence and next steps. `id` is the host's ID, address or name. */
@@ -115,9 +117,18 @@ const relatedPages = computed((): Record<string, RouteLocationRaw> => {
       <LoadStatus :loaded="!!story" :error="rawError" :missing="t('compromised.missing.host')" />
     </template>
     <template v-if="story && view === 'story'">
+      <HostCampaign v-if="isStaff && tree.root?.children.length" :id="story.host.id" />
       <ContentSection>
         <StoryAnswers :answers="story.answers" />
         <ProcessTree v-if="story.processes" :processes="story.processes" />
+      </ContentSection>
+      <ContentSection v-if="story.facts" :title="t('intrusion_facts.title')">
+        <IntrusionFacts
+          :facts="story.facts"
+          :searched="story.who_else"
+          :partial="story.facts_partial"
+          :site="story.host.site"
+        />
       </ContentSection>
       <SpreadDiagram :story />
       <StorySteps :timeline="story" />

@@ -33,6 +33,7 @@ const limit = ref(4)
             :key="n"
             class="note"
             :class="{ warn: sender.trust === 'unverified' }"
+            translate="no"
           >
             {{ describeSender(sender) }}
           </p>

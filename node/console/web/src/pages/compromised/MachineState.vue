@@ -20,13 +20,16 @@ const columns = computed(() => [
 </script>
 
 <template>
-  <ContentSection class="machine-state" :title="t('kept_checks.machine.title', { name: machine.host })">
-    <p>
+  <ContentSection class="machine-state" :title="t('kept_checks.machine.title', { name: machine.host || machine.file })">
+    <p v-if="machine.copy" translate="no">
+      {{ joinParts(t('kept_checks.machine.copy'), machine.release, ...(machine.addresses ?? [])) }}
+    </p>
+    <p v-else>
       <span translate="no">{{ joinParts(machine.release, ...(machine.addresses ?? []), machine.account) }}</span>
       · {{ t('kept_checks.machine.collected', { time: formatLogTime(machine.collected) }) }}
       <span v-if="!machine.admin" class="warn">· {{ t('kept_checks.machine.not_admin') }}</span>
     </p>
-    <p :class="machine.intact ? 'note' : 'warn'">{{ localizedWording(machine.integrity) }}</p>
+    <p v-if="!machine.copy" :class="machine.intact ? 'note' : 'warn'">{{ localizedWording(machine.integrity) }}</p>
     <details v-for="group in machine.inventory" :key="group.kind">
       <summary>
         {{ localizedWording(group.title) }} · {{ formatCount(group.count) }}

@@ -32,11 +32,9 @@ function blockAttacker({ address = '', group }: NextStep) {
         <StepMark v-if="step.done" state="done" />
         <span v-else class="order note" aria-hidden="true">{{ i + 1 }}</span>
         <div>
-          <!-- These two steps list names of accounts or hosts, which the browser must not translate. -->
-          <p :translate="step.action === 'passwords' || step.action === 'check_others' ? 'no' : undefined">
-            {{ localizedWording(step.text) }}
-          </p>
-          <p v-if="step.note && !step.done" class="note">{{ localizedWording(step.note) }}</p>
+          <!-- Steps name accounts, hosts and files, which the browser must not translate. -->
+          <p translate="no">{{ localizedWording(step.text) }}</p>
+          <p v-if="step.note && !step.done" class="note" translate="no">{{ localizedWording(step.note) }}</p>
           <p v-if="step.done && step.action === 'block'" class="note">{{ t('orders.blocked') }}</p>
         </div>
         <button v-if="canBlock(step)" class="button small" @click="blockAttacker(step)">
@@ -55,6 +53,7 @@ li {
   align-items: start;
   gap: 10px;
   padding-block: 5px;
+  overflow-wrap: anywhere;
 }
 .order {
   margin-top: 1px;

@@ -5,6 +5,7 @@ import type { Party, Step } from './story'
 import { attackerLink, hostLink } from '../../compromised'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import { hasRight } from '../../session'
+import { nameOf, siteOf } from '../../tree'
 import { addressLink } from '../assets/assets'
 
 /**
@@ -17,10 +18,15 @@ import { addressLink } from '../assets/assets'
 const { party, step } = defineProps<{ party: Party; step: Step }>()
 const { t } = useI18n()
 const isThisHost = computed(() => party.self && party.site)
+const label = computed(() =>
+  [party.other_site && (party.site_name ?? nameOf(party.site!)), party.name || party.address].filter(Boolean).join(' '),
+)
 const link = computed(() => {
   if (party.self) return undefined
   if (party.host) return hostLink(party.host)
   if (!party.address || !hasRight('alerts')) return undefined
+  // A county cannot open the addresses of its siblings.
+  if (party.other_site && !siteOf(party.site!)) return undefined
   const isExternalAttacker = party === step.attacker && !party.site
   return isExternalAttacker ? attackerLink(party.address) : addressLink(party.address, party.site)
 })
@@ -28,6 +34,6 @@ const link = computed(() => {
 
 <template>
   <OptionalLink :to="link" :title="party.name && party.address" translate="no">
-    {{ isThisHost ? t('compromised.story.this_host') : party.name || party.address }}
+    {{ isThisHost ? t('compromised.story.this_host') : label }}
   </OptionalLink>
 </template>

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
+import { formatLogTime } from './checks'
 import type { Schemas } from '../../api/client'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
@@ -11,6 +12,8 @@ type Process = Schemas['CompromiseStoryProcess']
 /** The processes behind a host's alerts. The list has each parent before its children. */
 defineProps<{ processes: Process[] }>()
 const { t } = useI18n()
+
+const actionKinds = ['connections', 'files'] as const
 
 /** Deeper processes are not indented further, so that their commands stay readable. */
 const maxIndentedDepth = 10
@@ -30,12 +33,20 @@ function linkOf(process: Process, finding: number) {
         <p translate="no">
           <b>{{ process.name }}</b>
           <span class="note">{{ process.pid }} {{ process.account }}</span>
+          <time v-if="process.started" class="note">{{ formatLogTime(process.started) }}</time>
         </p>
         <p v-if="process.command" class="note mono" translate="no">{{ process.command }}</p>
         <p v-if="process.decoded" class="decoded">
           <span class="tag">{{ t('compromised.processes.decoded') }}</span>
           <span class="mono" translate="no">{{ process.decoded }}</span>
         </p>
+        <template v-for="kind in actionKinds" :key="kind">
+          <p v-for="action in process[kind]" :key="action.target">
+            <span class="tag">{{ t(`intrusion_facts.${kind}`) }}</span>
+            <bdi class="mono" translate="no">{{ action.target }}</bdi>
+            <time class="note">{{ formatLogTime(action.time) }}</time>
+          </p>
+        </template>
         <p v-for="(finding, n) in process.findings" :key="n">
           <SeverityIcon v-if="process.level" :severity="process.level" />
           <OptionalLink :to="linkOf(process, n)">{{ localizedWording(finding) }}</OptionalLink>
@@ -58,6 +69,12 @@ li {
   padding-left: 10px;
   border-left: 2px solid var(--line);
   overflow-wrap: anywhere;
+}
+time {
+  margin-left: 8px;
+}
+.decoded {
+  white-space: pre-wrap;
 }
 a {
   text-decoration: underline;

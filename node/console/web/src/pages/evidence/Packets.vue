@@ -1,5 +1,7 @@
 <script setup lang="ts">
+import { reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
+import PacketLayers from './PacketLayers.vue'
 import type { Schemas } from '../../api/client'
 
 /**
@@ -8,6 +10,12 @@ import type { Schemas } from '../../api/client'
  */
 const { transcript } = defineProps<{ transcript: Schemas['Transcript'] }>()
 const { t } = useI18n()
+/** The packets whose layers are shown. */
+const expanded = reactive(new WeakSet<Schemas['TranscriptPacket']>())
+function toggleLayers(packet: Schemas['TranscriptPacket']) {
+  if (expanded.has(packet)) expanded.delete(packet)
+  else expanded.add(packet)
+}
 const secondsSinceStart = (at: string) => ((Date.parse(at) - Date.parse(transcript.packets[0]!.time)) / 1000).toFixed(3)
 function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
   if (source === transcript.client && destination === transcript.server) return t('evidence.from_client')
@@ -25,23 +33,33 @@ function directionOf({ source, destination }: Schemas['TranscriptPacket']) {
     <table>
       <thead>
         <tr>
-          <th v-for="name in ['number', 'time', 'way', 'flags', 'bytes', 'payload']" :key="name">
+          <th v-for="name in ['layers', 'number', 'time', 'way', 'flags', 'bytes', 'payload']" :key="name">
             {{ t(`evidence.packet.${name}`) }}
           </th>
         </tr>
       </thead>
       <tbody>
-        <tr v-for="(p, i) in transcript.packets" :key="i" :class="{ own: p.alert }">
-          <td>
-            {{ i + 1 }}
-            <b v-if="p.alert">{{ t('evidence.alert_marker') }}</b>
-          </td>
-          <td>{{ secondsSinceStart(p.time) }}</td>
-          <td>{{ directionOf(p) }}</td>
-          <td>{{ p.protocol?.toUpperCase() }} {{ p.flags }}</td>
-          <td>{{ p.bytes }}</td>
-          <td>{{ p.payload || '' }}</td>
-        </tr>
+        <template v-for="(p, i) in transcript.packets" :key="i">
+          <tr :class="{ own: p.alert }">
+            <td>
+              <button class="link" :aria-expanded="expanded.has(p)" @click="toggleLayers(p)">
+                {{ t(expanded.has(p) ? 'evidence.packet.collapse' : 'evidence.packet.expand') }}
+              </button>
+            </td>
+            <td>
+              {{ i + 1 }}
+              <b v-if="p.alert">{{ t('evidence.alert_marker') }}</b>
+            </td>
+            <td>{{ secondsSinceStart(p.time) }}</td>
+            <td>{{ directionOf(p) }}</td>
+            <td>{{ p.protocol?.toUpperCase() }} {{ p.flags }}</td>
+            <td>{{ p.bytes }}</td>
+            <td>{{ p.payload || '' }}</td>
+          </tr>
+          <tr v-if="expanded.has(p)">
+            <td colspan="7"><PacketLayers :packet="p" :labels="transcript.labels" /></td>
+          </tr>
+        </template>
       </tbody>
     </table>
   </div>

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
+import { translateReason } from './reasons'
 import type { Schemas } from '../../api/client'
 import ImportRemarks from '../../parts/ImportRemarks.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -11,17 +12,7 @@ import { formatCount } from '../../words/format'
  * `place` in the file. `losses` are kinds of data that were left out, each with a count and a reason.
  */
 defineProps<{ update: Schemas['IntelUpdate'] }>()
-const { t, te } = useI18n()
-
-/**
- * Translates a reason that the node gives in English. The translation key is the first clause of the reason, without
- * the prefix "held back: " and with underscores between the words.
- */
-function translateReason(why: string): string {
-  const firstClause = why.replace(/^held back: |[:;"].*/g, '').trim()
-  const translationKey = `intel.why.${firstClause.replace(/\W+/g, '_')}`
-  return te(translationKey) ? t(translationKey, { why }) : translateServerText(why)
-}
+const { t } = useI18n()
 </script>
 
 <template>

@@ -1,5 +1,5 @@
 import { expect, test, vi } from 'vitest'
-import { findLoggedTime } from './rows'
+import { findLoggedTime, sortOldLogs } from './rows'
 
 await vi.hoisted(async () => {
   await import('vue-i18n') // Vue must load before the stubs, or it takes them for a browser
@@ -20,4 +20,12 @@ test.each([
 ])('a log that claims the time "%s" is shown at it: %s', (claimed, isShown) => {
   const fields = { '@timestamp': '2026-12-28T01:00:00Z', 'fengsui.time.claimed': claimed }
   expect(findLoggedTime({ id: '', summary: '', level: 0, store: 'logs', fields })).toBe(isShown ? claimed : undefined)
+})
+
+test('old logs are listed by their own time', () => {
+  const rows = ['2019-01-01T00:00:00Z', '', '2023-04-20T08:00:00Z', '2200-01-01T00:00:00Z'].map((claimed, i) => {
+    const fields = { '@timestamp': '2026-12-28T01:00:00Z', 'fengsui.time.claimed': claimed }
+    return { id: String(i), summary: '', level: 0, store: 'logs' as const, fields }
+  })
+  expect(sortOldLogs(rows).map((row) => row.id)).toEqual(['1', '3', '2', '0'])
 })

@@ -94,3 +94,10 @@ export function findLoggedTime({ store, fields }: ResultRow): string | undefined
   const isEarlier = /^\d{4}-\d\d-\d\dT/.test(logged) && Date.parse(logged) < Date.parse(fields['@timestamp'] ?? '')
   return store === 'logs' && isEarlier ? logged : undefined
 }
+
+/** Moves old logs after the other rows, the newest first, so that the order agrees with the times that are shown. */
+export function sortOldLogs(rows: ResultRow[]): ResultRow[] {
+  const loggedMs = (row: ResultRow) => Date.parse(findLoggedTime(row)!)
+  const oldLogs = rows.filter(findLoggedTime).sort((a, b) => loggedMs(b) - loggedMs(a))
+  return [...rows.filter((row) => !findLoggedTime(row)), ...oldLogs]
+}

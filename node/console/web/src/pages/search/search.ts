@@ -1,6 +1,6 @@
 import { computed, proxyRefs, ref, shallowRef, watch } from 'vue'
 import { addConditions, buildStoredValueCondition, splitFilterAndPipes } from './query-syntax'
-import { toResultRows, type ResultRow } from './rows'
+import { sortOldLogs, toResultRows, type ResultRow } from './rows'
 import { hasValue } from './values'
 import { useListParam, useEnumParam, useParam, useScope } from '../../url-state'
 import { client, Problem, unwrap, type Schemas } from '../../api/client'
@@ -173,7 +173,8 @@ export function useSearch() {
   const result = computed(() => pages.value[0])
   const rows = computed((): ResultRow[] => {
     const searchedStore = stores.find((name) => name === lastRequest.value?.store)
-    return pages.value.flatMap(toResultRows).map((row) => ({ ...row, store: row.store ?? searchedStore }))
+    const loaded = pages.value.flatMap(toResultRows).map((row) => ({ ...row, store: row.store ?? searchedStore }))
+    return hasPipes.value ? loaded : sortOldLogs(loaded)
   })
   /** The fields that the rows have. */
   const fields = computed(() => fieldNamesOf(rows.value))

@@ -54,7 +54,7 @@ const openSetup = computed(() => {
     <div class="findings">
       <Headline class="opening" :situation><slot /></Headline>
       <SetupSteps v-if="openSetup" class="hosts" :steps="openSetup.steps" />
-      <HostList v-else-if="hasRight('alerts')" class="hosts" />
+      <HostList v-else-if="hasRight('alerts')" class="hosts" :campaigns="situation.summary?.campaigns" />
       <section v-else class="hosts padded">
         <h2 class="region">{{ t('latest_hosts.title') }}</h2>
         <LatestHosts :hosts="situation.summary?.latest" />

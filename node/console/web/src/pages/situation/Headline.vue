@@ -53,6 +53,9 @@ const answer = computed(() => {
           <RouterLink class="plain figure" to="/alerts">{{ formatCount(situation.groups.total) }}</RouterLink>
         </template>
       </i18n-t>
+      <span v-if="situation.groups?.further_steps">
+        {{ t('headline.merged_steps', { n: formatCount(situation.groups.total - situation.groups.further_steps) }) }}
+      </span>
       <span v-for="limit in situation.limits" :key="limit">{{ limit }}</span>
     </p>
     <ErrorMessage class="error" :text="situation.error" />

@@ -2,6 +2,8 @@
 import { computed, ref, shallowRef, watchEffect } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useScopedLoad } from './scoped-load'
+import type { Campaign } from '../campaigns/campaign'
+import CampaignRows from '../campaigns/CampaignRows.vue'
 import HostRows from '../compromised/HostRows.vue'
 import StillIsolatedLink from '../compromised/StillIsolatedLink.vue'
 import { client, unwrap, type Schemas } from '../../api/client'
@@ -9,7 +11,8 @@ import { joinParts } from '../../cases'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import { formatCount } from '../../words/format'
 
-/** The most urgent compromised and highly suspect hosts, and the counts of the others. */
+/** The intrusions across sites, the most urgent compromised and highly suspect hosts, and the counts of the others. */
+const { campaigns } = defineProps<{ campaigns?: Campaign[] }>()
 const { t } = useI18n()
 const { data, error } = useScopedLoad(4000, (scope, o) =>
   unwrap(
@@ -33,9 +36,12 @@ const { data: ransomware } = useScopedLoad(15_000, (scope, o) =>
 const hovered = ref(false)
 const focused = ref(false)
 const shown = shallowRef<Schemas['CompromiseHostList']>()
+const shownCampaigns = shallowRef<Campaign[]>([])
 watchEffect(() => {
   const isHeld = (hovered.value || focused.value) && !!data.value && !!shown.value?.hosts.length
-  if (!isHeld) shown.value = data.value
+  if (isHeld) return
+  shown.value = data.value
+  shownCampaigns.value = campaigns?.filter((c) => !c.family_only) ?? []
 })
 
 const others = computed(() => {
@@ -56,6 +62,7 @@ const others = computed(() => {
       @focusin="focused = true"
       @focusout="focused = false"
     >
+      <CampaignRows :campaigns="shownCampaigns" />
       <HostRows v-if="shown?.hosts.length" :hosts="shown.hosts" />
     </div>
     <p class="spread others">

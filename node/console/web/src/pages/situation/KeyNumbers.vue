@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { Situation } from './situation'
 import { scoreTone, usePosture } from '../risk/risk'
 import type { Schemas } from '../../api/client'
-import { capitalize } from '../../cases'
+import { capitalize, joinParts } from '../../cases'
 import OptionalLink from '../../parts/OptionalLink.vue'
 import { readablePlanText } from '../../plan-labels'
 import { hasRight } from '../../session'
@@ -67,7 +67,7 @@ const numbers = computed(() => {
     // `partial` is set if earlier attackers may be missing from the count.
     name: attackers?.partial ? 'attackers_at_least' : 'attackers',
     n: attackers?.total,
-    note: formatNote('blocked', attackers?.blocked),
+    note: joinParts(formatNote('blocked', attackers?.blocked), formatNote('across_sites', attackers?.across_sites)),
     to: ifPermitted('/compromised/attackers'),
   })
   // A site without assets has no score.

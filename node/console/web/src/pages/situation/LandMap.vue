@@ -1,7 +1,9 @@
 <script setup lang="ts">
 import { computed, onBeforeUnmount, onMounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import SpreadArcs from './SpreadArcs.vue'
 import { placeLabels, estimateTextWidth } from './labels'
+import { linkAreas, type Point, type SiteStep } from './spread'
 import type { Land } from '../../land'
 import type { Place } from '../../alert-stats'
 import { joinParts } from '../../cases'
@@ -10,8 +12,6 @@ import OptionalLink from '../../parts/OptionalLink.vue'
 import PlaceMarker from '../../parts/PlaceMarker.vue'
 import { nameOf, type TreeSite } from '../../tree'
 
-type Point = { x: number; y: number }
-
 /**
  * The map of a site, with its children at their locations.
  *
@@ -19,17 +19,19 @@ type Point = { x: number; y: number }
  *
  * The prop `places` holds the child sites, each with its code as `key`. An area is coloured by the compromised hosts of
  * the sites in it, and stays empty without any site. Sites that belong to no area are listed beside the map. `pulses`
- * holds the codes of the children whose marker flashes.
+ * holds the codes of the children whose marker flashes. `spread` holds the sites of an intrusion to draw.
  */
 const {
   land,
   places: childSites,
   pulses,
+  spread = [],
 } = defineProps<{
   land: Land
   site: TreeSite
   places: Place[]
   pulses: string[]
+  spread?: SiteStep[]
   legend?: boolean
 }>()
 const { t, locale } = useI18n()
@@ -43,6 +45,10 @@ onBeforeUnmount(() => resizeObserver.disconnect())
 const placed = computed(() => placeSitesOnMap(land.places, childSites))
 const areas = computed(() => placed.value.marked.map(({ area, sites, marker }) => ({ ...area, sites, marker })))
 const maxHosts = computed(() => Math.max(1, ...areas.value.map((area) => area.marker?.compromised ?? 0)))
+const spreadLinks = computed(() => {
+  const centres = land.places.map(({ code, x, y }) => ({ code, x: x * scale.value, y: y * scale.value }))
+  return linkAreas(spread, centres)
+})
 
 /** An offline area is hatched, and one without a site is the palest. */
 function groundFill(p?: Place) {
@@ -109,6 +115,7 @@ const marks = computed(() => {
           />
         </template>
       </svg>
+      <SpreadArcs v-if="spreadLinks.length" :links="spreadLinks" :gap="12" :max-rise="40" />
       <OptionalLink
         v-for="m in marks"
         :key="m.key"

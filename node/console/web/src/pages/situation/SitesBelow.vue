@@ -2,13 +2,14 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { countSitesWith, listChildBoxes } from './monitored'
+import type { Place } from '../../alert-stats'
 import { nameOf, type TreeSite } from '../../tree'
 
 /** Draws a site above its children, where no map shows them. A child without a link is dashed. */
-const { site } = defineProps<{ site: TreeSite }>()
+const { site, places } = defineProps<{ site: TreeSite; places: Place[] }>()
 const { t } = useI18n()
 const maxBoxes = 12
-const boxes = computed(() => listChildBoxes(site, maxBoxes))
+const boxes = computed(() => listChildBoxes(site, maxBoxes, places))
 const sourceKinds = ['captures', 'inputs'] as const
 </script>
 
@@ -17,7 +18,10 @@ const sourceKinds = ['captures', 'inputs'] as const
     <p class="site-box clip">{{ nameOf(site.site) }}</p>
     <div class="stem" />
     <div class="children">
-      <p v-for="(box, i) in boxes" :key="i" class="site-box clip" :class="{ down: !box.isUp }">{{ box.label }}</p>
+      <p v-for="(box, i) in boxes" :key="i" class="site-box clip" :class="{ down: !box.isUp, hit: box.hosts }">
+        {{ box.label }}
+        <b v-if="box.hosts" class="bad">{{ box.hosts }}</b>
+      </p>
     </div>
     <p>{{ sourceKinds.map((kind) => t(`wall.sites_with.${kind}`, countSitesWith(site, kind))).join(' · ') }}</p>
   </div>
@@ -41,6 +45,9 @@ const sourceKinds = ['captures', 'inputs'] as const
 }
 .down {
   border: 1px dashed var(--edge);
+}
+.hit {
+  border-color: var(--critical);
 }
 .stem {
   height: 14px;

@@ -32,9 +32,14 @@ test('a city without sensors counts the coverage of its counties', () => {
 })
 
 test('the wall draws an offline county before it sums up the rest', () => {
-  expect(listChildBoxes(city, 3)).toHaveLength(3)
-  expect(listChildBoxes(city, 2)).toEqual([
-    { label: '440111', isUp: false },
-    { label: '另 2 个', isUp: true },
+  expect(listChildBoxes(city, 3, [])).toHaveLength(3)
+  expect(listChildBoxes(city, 2, [])).toEqual([
+    { label: '440111', isUp: false, hosts: 0 },
+    { label: '另 2 个', isUp: true, hosts: 0 },
   ])
+})
+
+test('the wall draws a county with compromised hosts first', () => {
+  const [first] = listChildBoxes(city, 2, [{ key: '440106', compromised: 23 }])
+  expect(first).toEqual({ label: '440106', isUp: true, hosts: 23 })
 })

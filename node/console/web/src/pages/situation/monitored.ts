@@ -1,3 +1,4 @@
+import type { Place } from '../../alert-stats'
 import { allSites, childrenOf, nameOf, type TreeSite } from '../../tree'
 import { i18n } from '../../words'
 
@@ -9,16 +10,21 @@ export function countAgents({ hosts, silent, agentless = 0 }: { hosts: number; s
 
 const isOnline = (site: TreeSite) => site.link === 'online'
 
-/** Returns at most `limit` boxes for the children of a site. Those without a link come first. */
-export function listChildBoxes(site: TreeSite, limit: number) {
+/** Returns at most `limit` boxes for the children of a site. Those with compromised hosts or no link come first. */
+export function listChildBoxes(site: TreeSite, limit: number, places: Pick<Place, 'key' | 'compromised'>[]) {
+  const countHosts = (code: string) => places.find((place) => place.key === code)?.compromised ?? 0
   const boxes = childrenOf(site)
-    .map((child) => ({ label: nameOf(child.site), isUp: isOnline(child) }))
-    .sort((a, b) => Number(a.isUp) - Number(b.isUp))
+    .map((child) => ({ label: nameOf(child.site), isUp: isOnline(child), hosts: countHosts(child.site) }))
+    .sort((a, b) => b.hosts - a.hosts || Number(a.isUp) - Number(b.isUp))
   if (boxes.length <= limit) return boxes
   const others = boxes.splice(limit - 1)
   return [
     ...boxes,
-    { label: i18n.global.t('wall.more_sites', { n: others.length }), isUp: others.every((box) => box.isUp) },
+    {
+      label: i18n.global.t('wall.more_sites', { n: others.length }),
+      isUp: others.every((box) => box.isUp),
+      hosts: others.reduce((total, box) => total + box.hosts, 0),
+    },
   ]
 }
 

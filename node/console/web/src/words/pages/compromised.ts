@@ -16,8 +16,8 @@ export default {
         'Upload the logs or a capture of a suspect machine to get a verdict',
       ],
       help: [
-        '支持排查工具的证据文件、EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 8 GiB。排查不产生告警，文件不保存，结果可以保存。',
-        'Evidence files, EVTX files, text logs and captures, up to 8 GiB. Pack several files as zip, 7z, RAR or tar.gz. No alerts are raised. You can keep the result, but not the file.',
+        '支持排查工具的证据文件、主机文件的副本、EVTX、文本日志和抓包文件，多个文件请打包为 zip、7z、RAR 或 tar.gz，不超过 8 GiB。文件不保存；保存结果后，可疑主机才会产生告警。',
+        'Evidence files, copies of machines, EVTX files, text logs and captures, up to 8 GiB. Pack several files as zip, 7z, RAR or tar.gz. The file is not kept. Alerts are raised only if you keep the result.',
       ],
       upload: ['上传文件', 'Upload a file'],
       empty_file: ['{name} 是空文件。', '{name} is empty.'],
@@ -115,6 +115,8 @@ export default {
     source: {
       traffic: ['流量', 'Traffic'],
       log: ['主机日志', 'Log'],
+      lead: ['线索', 'Lead'],
+      check: ['排查', 'Check'],
       windows_log: ['Windows 日志', 'Windows log'],
       intel: ['威胁情报', 'Threat intelligence'],
       honeypot: ['蜜罐', 'Honeypot'],
@@ -140,9 +142,9 @@ export default {
     none_help: ['结论只覆盖已接入流量或日志的主机。', 'Only hosts whose traffic or logs are collected can be judged.'],
     check_sources: ['查看采集情况', 'See what is collected'],
     campaigns: {
-      title: ['跨站点的同源威胁', 'Campaigns across sites'],
-      none: ['未发现多个站点出现相同的恶意程序或控制端。', 'No two sites have the same malware or controller.'],
-      size: ['{sites} 个站点，{hosts} 台', '{hosts} hosts at {sites} sites'],
+      title: ['跨站点入侵', 'Intrusions across sites'],
+      none: ['未发现涉及多个站点的入侵。', 'No intrusion is known to span several sites.'],
+      size: ['{sites} 个站点，{hosts} 台主机', '{hosts} hosts at {sites} sites'],
       controllers: ['控制端', 'Controllers'],
     },
     ranking: {

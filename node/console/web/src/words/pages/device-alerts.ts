@@ -66,6 +66,8 @@ export default {
       intel: ['威胁情报', 'Threat intelligence'],
       yara: ['YARA 规则', 'YARA rules'],
       file: ['文件检测', 'File analysis'],
+      lead: ['线索', 'Leads'],
+      check: ['主机排查', 'Checks of machines'],
       decoy: ['蜜罐', 'Honeypots'],
       host: ['主机安全', 'Host security'],
       cloud: ['云安全', 'Cloud security'],

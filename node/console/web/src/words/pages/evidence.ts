@@ -96,6 +96,10 @@ export default {
       flags: ['协议与标志', 'Protocol, flags'],
       bytes: ['长度', 'Length'],
       payload: ['载荷', 'Payload'],
+      layers: ['逐层解析', 'Layers'],
+      expand: ['展开', 'Show'],
+      collapse: ['收起', 'Hide'],
+      data: ['数据', 'Data'],
     },
     // Keyed by the API's note codes; `short` is `incomplete` with a known byte count.
     note: {

@@ -14,8 +14,8 @@ export default {
     ],
     discard: ['不保存，返回', 'Discard it'],
     help: [
-      '结果加密保存在本站点，其中的口令和个人信息已脱敏。上传的文件不保存。',
-      'This site keeps the result encrypted, with passwords and personal data masked. It does not keep the file.',
+      '结果加密保存在本站点，其中的口令和个人信息已脱敏。上传的文件不保存。可疑或失陷的主机将进入主机列表并上报，不会触发自动处置。',
+      'This site keeps the result encrypted, with passwords and personal data masked. It does not keep the file. Suspect hosts enter the list of hosts, here and above, without any automatic response.',
     ],
     attach: ['关联', 'Attach'],
     attached: ['关联对象', 'Attached to'],
@@ -33,7 +33,7 @@ export default {
       '删除后无法恢复。已存入事件的报告仍然保留。',
       'This cannot be undone. Incidents keep their copy of the report.',
     ],
-    incomplete: ['排查不完整', 'incomplete'],
+    incomplete: ['部分内容未读取', 'not everything was read'],
     checked: ['排查时间', 'Checked'],
     result: ['结论', 'Result'],
     who: ['排查人', 'By'],
@@ -64,7 +64,18 @@ export default {
         "It comes with this site's current indicators and rules, except restricted ones. Download it again before each check.",
       ],
     },
+    unlisted: [
+      '有 {n} 台可疑主机未进入主机列表：超出了 200 台的上限，或其告警被抑制。',
+      'Suspect hosts that are not in the list, because they are beyond the first 200 or suppressed: {n}',
+    ],
+    coverage: {
+      state: ['检查情况', 'State'],
+      name: ['位置', 'Place'],
+      remark: ['说明', 'Remarks'],
+      origin: ['来自 {name}', 'named by {name}'],
+    },
     machine: {
+      copy: ['读自副本', 'Read from a copy'],
       title: ['主机现状：{name}', 'State of {name}'],
       collected: ['采集于 {time}', 'collected {time}'],
       not_admin: ['采集时没有管理员权限', "without an administrator's rights"],

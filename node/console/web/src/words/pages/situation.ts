@@ -26,6 +26,7 @@ export default {
       '过去 24 小时共 {n} 组告警。',
       '{n} alert group in the last 24 hours. | {n} alert groups in the last 24 hours.',
     ],
+    merged_steps: ['同一次漏洞利用的各步骤归并后为 {n} 组。', 'With the steps of each exploit merged: {n}.'],
     groups_at_least: ['过去 24 小时至少有 {n} 组告警。', 'At least {n} alert groups in the last 24 hours.'],
   },
   // Sentences on what the numbers leave out.
@@ -140,6 +141,7 @@ export default {
     attackers: ['24 小时攻击源', 'Attackers, 24 h'],
     attackers_at_least: ['24 小时攻击源（至少）', 'Attackers, 24 h (at least)'],
     blocked: ['已封禁 {n}', '{n} blocked'],
+    across_sites: ['跨站点 {n}', '{n} multi-site'],
     posture: ['态势得分（越高越好）', 'Posture score (higher is better)'],
     yesterday: ['昨日 {n}', 'yesterday {n}'],
   },
@@ -214,6 +216,16 @@ export default {
     no_traffic: ['流量待接入', 'Traffic not captured'],
     logs: ['日志接入', 'Logs'],
     more_sites: ['另 {n} 个', '{n} more'],
+    campaign: {
+      title: ['跨站点入侵', 'Intrusion across sites'],
+      extent: ['{sites} 个站点，{hosts} 台主机', '{sites} sites, {hosts} hosts'],
+      others: ['另有 {n} 起', '{n} more'],
+      hosts: ['{n} 台主机', '{n} host | {n} hosts'],
+      more_sites: ['另 {n} 个站点', '{n} more sites'],
+      legend: ['按时间排列；箭头为攻击，虚线为相同痕迹', 'By time. Arrow: attack. Dashes: same trace.'],
+      pending: ['{n} 个站点待回查', 'Sites yet to answer: {n}'],
+      unsearched: ['{n} 个站点未能回查', 'Not searched: {n}'],
+    },
     sites_with: {
       captures: ['流量覆盖 {working} / {all}', 'Traffic at {working} / {all}'],
       inputs: ['日志覆盖 {working} / {all}', 'Logs at {working} / {all}'],

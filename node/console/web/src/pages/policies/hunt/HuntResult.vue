@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Schemas } from '../../../api/client'
+import MatchingHosts from '../../compromised/MatchingHosts.vue'
 import QueryWarnings from '../../search/QueryWarnings.vue'
 import DataTable from '../../../parts/DataTable.vue'
 import { nameOf } from '../../../tree'
@@ -87,6 +88,7 @@ function fieldsOf(event: Record<string, string>) {
         <td v-for="day in days" :key="day" class="number">{{ formatCount(hitsOn(s, day)) }}</td>
       </DataTable>
     </div>
+    <MatchingHosts v-if="result.hosts" :hosts="result.hosts" />
     <details v-if="result.samples.length">
       <summary>{{ t('retro_hunt.samples', { n: result.samples.length }) }}</summary>
       <ul class="samples" tabindex="0">

@@ -1,0 +1,126 @@
+import type { Words } from '..'
+
+export default {
+  campaign: {
+    name: ['跨站点入侵', 'Intrusion across sites'],
+    family_name: ['同家族恶意程序', 'Same malware family'],
+    title: ['{kind}：{threat}', '{kind}: {threat}'],
+    missing: [
+      '没有这起跨站点入侵，其主机可能已判定为误报',
+      'There is no such intrusion; its hosts may be false positives',
+    ],
+    answer: [
+      '涉及 {sites} 个站点的 {hosts} 台主机，最早的痕迹于 {time} 出现在{site}。',
+      'It involves {hosts} hosts at {sites} sites. Its earliest trace is of {time}, at {site}.',
+    ],
+    family_only: ['这些主机未必遭到同一攻击者入侵。', 'These hosts need not have the same intruder.'],
+    pending: [
+      '尚未回查：{sites}。站点应答后自动补充。',
+      'Not searched yet: {sites}. Their hosts are added when they answer.',
+    ],
+    unsearched: [
+      '无法回查：{sites}。请通知其自行排查。',
+      'Cannot be searched: {sites}. Ask them to check for themselves.',
+    ],
+    incomplete: ['{n} 个站点未回查', 'sites not searched: {n}'],
+    omitted: [
+      '另有 {hosts} 台主机和 {facts} 条入侵痕迹超出所在站点的配额，未予显示。',
+      '{hosts} hosts and {facts} facts exceed the shares of their sites, and are not shown.',
+    ],
+    view: ['查看并处置', 'View and respond'],
+    more: ['全部跨站点入侵', 'All intrusions across sites'],
+    unlisted: ['待核实', 'To be checked'],
+    spread: {
+      title: ['传播关系', 'How it spread'],
+      legend: [
+        '实线箭头为攻击方向，虚线为相同的入侵痕迹，序号为时间顺序。',
+        'Arrows are attacks, and dashed lines shared facts. Numbers give the order in time.',
+      ],
+      more: ['另有 {n} 台，见下表', '{n} more in the table below'],
+    },
+    hosts: {
+      title: ['涉及主机', 'Hosts'],
+      first: ['最早痕迹', 'Earliest trace'],
+      link: ['关联依据', 'Link'],
+    },
+    link: {
+      root: ['最先发现', 'Found first'],
+      victim: ['遭到 {host} 攻击', 'Attacked by {host}'],
+      attacker: ['攻击了 {host}', 'Attacked {host}'],
+      attack: ['攻击', 'Attack'],
+      family: ['同一家族', 'Same family'],
+      address: ['同一外部地址', 'Same address'],
+      domain: ['同一域名', 'Same domain'],
+      url: ['同一下载地址', 'Same download'],
+      digest: ['同一文件', 'Same file'],
+      file: ['同名文件', 'Same file name'],
+      document: ['同名文档', 'Same document'],
+      other: ['相同痕迹', 'Same fact'],
+    },
+    kind: {
+      address: ['地址', 'Address'],
+      domain: ['域名', 'Domain'],
+      url: ['下载地址', 'Download'],
+      digest: ['文件哈希', 'File digest'],
+    },
+    indicators: {
+      title: ['封禁与情报', 'Blocks and indicators'],
+      none: ['没有可封禁或下发的威胁指标。', 'There is no indicator to block or to issue.'],
+      seen: ['见于 {n} 台主机', 'hosts: {n}'],
+      reported: ['{sites}上报', 'reported by {sites}'],
+      issued: ['已下发情报', 'Issued as an indicator'],
+      not_issued: ['未下发情报', 'Not issued'],
+      not_blocked: ['未封禁', 'Not blocked'],
+      in_force: ['已生效：{sites}', 'In force: {sites}'],
+      not_in_force: ['未确认生效：{sites}', 'Not known to be in force: {sites}'],
+      order: ['查看指令', 'View the order'],
+    },
+    spared: {
+      title: ['已排除，不封禁也不下发', 'Spared: neither blocked nor issued'],
+      common: ['较为常见', 'common'],
+      unsearched: ['尚未回查，无法确认是否常见', 'not searched yet, so it may be common'],
+      private: ['私有地址', 'a private address'],
+      site: ['{site}的地址', 'an address of {site}'],
+      protected: ['受保护的地址', 'a protected address'],
+      harmless: ['已认定无害或属于自有资产', 'known as harmless or as our own'],
+    },
+    block: {
+      action: ['全网封禁', 'Block everywhere'],
+      follow_up: ['下发其余情报', 'Issue the other indicators'],
+      title: ['全网封禁并下发情报', 'Block everywhere, and issue the indicators'],
+      scope: ['适用于{site}及所有下级，共 {n} 个站点。', 'This applies at {site} and below: {n} sites.'],
+      addresses: ['封禁并下发情报', 'Block and issue'],
+      others: ['仅下发情报：命中时告警，不拦截', 'Only issue: a match raises an alert, and is not stopped'],
+      reason: ['原因（所有下级站点可见）', 'Reason (every site below can read it)'],
+      default_reason: ['跨站点入侵的控制端和恶意文件', 'Servers and files of an intrusion across sites'],
+      confirm: ['封禁并下发', 'Block and issue'],
+      limit: [
+        '一次最多处理 {n} 个指标，其余请再次提交。',
+        'One request takes {n} indicators. Repeat it for the others.',
+      ],
+      done: [
+        '已下令封禁 {blocks} 个地址，下发 {issued} 条情报',
+        'Ordered {blocks} blocks, and issued {issued} indicators',
+      ],
+    },
+    cases: {
+      title: ['事件与工单', 'Incident and tickets'],
+      action: ['建立事件并派单', 'Open incident and tickets'],
+      none: ['暂无在办事件。', 'This site has no open incident about it.'],
+      one_incident: [
+        '在本站点建立一个事件，按预案开始计时。',
+        'One incident is opened here, and the deadlines of the plan begin.',
+      ],
+      tickets: [
+        '向{sites}各派发一张工单，只列出其自己的主机。',
+        'Each of {sites} gets a ticket that names only its own hosts.',
+      ],
+      later: [
+        '事件办结前，之后发现的站点和主机会自动派单。',
+        'While the incident is open, sites and hosts that join get tickets too.',
+      ],
+      incident: ['事件 {number}', 'Incident {number}'],
+      done: ['已建立事件，并派发 {n} 张工单', 'Opened the incident, with {n} tickets'],
+    },
+  },
+} satisfies Words

@@ -1,0 +1,42 @@
+import type { Words } from '..'
+
+// Texts of the facts of an intrusion. A label is named after a kind, or after a kind and a role.
+export default {
+  intrusion_facts: {
+    title: ['入侵痕迹', 'Facts'],
+    partial: ['痕迹较多，仅保留了一部分', 'There are more facts than are kept'],
+    show_all: ['显示全部 {n} 条', 'Show all {n}'],
+    common: ['也有正常用途', 'Has ordinary users too'],
+    parameter: ['参数 {name}', 'Parameter {name}'],
+    port: ['端口 {port}', 'Port {port}'],
+    inventory: ['主机现状', 'State of the host'],
+    alert: ['告警', 'Alert'],
+    files: ['写入', 'Wrote'],
+    connections: ['连接', 'Connected to'],
+    label: {
+      document: ['文档', 'Document'],
+      page: ['页面', 'Page'],
+      page_web_shell: ['网页后门', 'Web shell'],
+      file: ['文件', 'File'],
+      file_web_shell: ['网页后门', 'Web shell'],
+      file_written: ['写入的文件', 'Written file'],
+      file_started: ['运行的文件', 'Started file'],
+      digest: ['文件哈希', 'File digest'],
+      address: ['外联地址', 'Contacted server'],
+      address_attacker: ['攻击来源', 'Attacker'],
+      address_controller: ['控制端', 'Control server'],
+      address_mining_pool: ['矿池', 'Mining pool'],
+      address_download: ['下载服务器', 'Download server'],
+      domain: ['域名', 'Domain'],
+      url: ['网址', 'URL'],
+      url_download: ['下载地址', 'Download'],
+      task: ['计划任务', 'Scheduled task'],
+      task_run_key: ['注册表启动项', 'Run key'],
+      task_autostart: ['自启动项', 'Autostart entry'],
+      service: ['服务', 'Service'],
+      account: ['账号', 'Account'],
+      account_created: ['新建账号', 'New account'],
+      next_host: ['横向目标', 'Next host'],
+    },
+  },
+} satisfies Words

@@ -1,0 +1,37 @@
+import type { Words } from '..'
+
+// Texts on who else has a fact of an intrusion, and for the search by a notice.
+export default {
+  who_else: {
+    rare: ['罕见', 'Rare'],
+    common: ['常见', 'Common'],
+    counts: ['见于 {hosts} 台主机、{sites} 个站点', 'hosts {hosts}, sites {sites}'],
+    first_seen: ['最早出现于 {time}', 'earliest event {time}'],
+    nobody: ['已回查 {n} 个站点，没有主机命中', 'On no host; sites searched: {n}'],
+    hosts: ['命中的主机', 'Matching hosts'],
+    show_all: ['显示全部 {n} 台', 'Show all {n}'],
+    pending: ['尚未应答，恢复后自动补查：{sites}', 'Searched as soon as they answer: {sites}'],
+    not_searched: ['无法从本站回查：{sites}', 'Cannot be searched from here: {sites}'],
+    others_missing: ['另有 {n} 个站点未回查', 'Other sites that were not searched: {n}'],
+    exclusion: {
+      shared_service: ['未回查：公共服务或受保护的地址', 'Not searched: a shared or protected service'],
+      ordinary_name: ['未回查：常见的文件或名称', 'Not searched: an ordinary file or name'],
+      over_budget: ['未回查：该主机或站点的回查额度已用完', 'Not searched: its host or site has used up its share'],
+    },
+  },
+  hunt_notice: {
+    title: ['按通报回查', 'Search by a notice'],
+    text: ['粘贴通报内容', 'Paste the notice'],
+    help: [
+      '提取其中的地址、域名、网址和文件哈希，回查所有站点最近 30 天的事件。命中罕见指标的主机由其所在站点列为可疑，不会自动封禁或隔离。',
+      'Searches the last 30 days of all sites for its addresses, domains, URLs and file digests. The hosts of a rare one become suspects at their sites. Nothing is blocked or isolated.',
+    ],
+    run: ['开始回查', 'Search'],
+    again: ['重新回查', 'Search again'],
+    running: ['正在回查…', 'Searching…'],
+    summary: ['共 {all} 个威胁指标，其中 {n} 个发现可疑主机', 'Indicators: {all}; with suspect hosts: {n}'],
+    waiting: ['仍在回查，请稍后再试', 'Still being searched: try again later'],
+    skipped: ['未回查：请将其导入情报库', 'Not searched: import it as intelligence'],
+    not_taken: ['未作为威胁指标：{why}', 'Not taken as an indicator: {why}'],
+  },
+} satisfies Words
