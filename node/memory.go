@@ -21,8 +21,9 @@ func (n *Node) tuneMemory(ctx context.Context) error {
 	if n.Config.Governor.Memory == 0 && os.Getenv("GOGC") == "" {
 		n.installGCPace.Do(n.chooseGCPace().Install)
 	}
+	shrink := resident.RunInBackground(resident.Shrink)
 	if task.Sleep(ctx, 5*time.Second) {
-		resident.Shrink()
+		shrink()
 	}
 	<-ctx.Done()
 	return nil

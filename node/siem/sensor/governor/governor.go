@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/federation/task"
+	"fengsui/node/infra/resident"
 	"fengsui/node/infra/resources"
 )
 
@@ -120,7 +121,7 @@ func New(cfg Config) *Governor {
 		cfg.SetMemoryLimit = func(bytes int64) { debug.SetMemoryLimit(bytes) }
 	}
 	if cfg.FreeMemory == nil {
-		cfg.FreeMemory = debug.FreeOSMemory
+		cfg.FreeMemory = resident.RunInBackground(debug.FreeOSMemory)
 	}
 	cfg.Clock.setDefaults()
 	if cfg.Logger == nil {
