@@ -109,10 +109,18 @@ func (k Kind) NormalizeList(items []string, now time.Time) ([]string, error) {
 		var err error
 		list[i], err = k.Normalize(item, now)
 		if err != nil {
-			return nil, err
+			return nil, addPosition(err, i, len(items))
 		}
 	}
 	return list, nil
+}
+
+// addPosition says which entry of a list an error is about, unless the list has only one.
+func addPosition(err error, index, length int) error {
+	if length == 1 {
+		return err
+	}
+	return fmt.Errorf("entry %d: %w", index+1, err)
 }
 
 func (k Kind) normalizeTime(text string, now time.Time) (string, error) {

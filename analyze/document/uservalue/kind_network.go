@@ -32,17 +32,19 @@ func (k Kind) normalizeNetwork(text string) (string, error) {
 }
 
 func (k Kind) normalizeNetworkList(items []string) ([]string, error) {
-	list := items[:0:0]
+	var words []string
 	for _, item := range joinSplitRanges(items) {
-		for _, word := range k.splitItem(item) {
-			networks, err := k.expandNetwork(word)
-			if err != nil {
-				return nil, err
-			}
-			list = append(list, networks...)
-			if len(list) > MaxNetworks {
-				return nil, fmt.Errorf("there are more than %d networks; join some", MaxNetworks)
-			}
+		words = append(words, k.splitItem(item)...)
+	}
+	list := items[:0:0]
+	for i, word := range words {
+		networks, err := k.expandNetwork(word)
+		if err != nil {
+			return nil, addPosition(err, i, len(words))
+		}
+		list = append(list, networks...)
+		if len(list) > MaxNetworks {
+			return nil, fmt.Errorf("there are more than %d networks; join some", MaxNetworks)
 		}
 	}
 	return list, nil

@@ -155,3 +155,21 @@ func checkPrefixesCover(t *testing.T, n Network) {
 		t.Errorf("the networks of %v end at %v, want %v", n, last, n.Last())
 	}
 }
+
+func TestBadEntryOfAListIsNamedByItsPosition(t *testing.T) {
+	for _, tc := range []struct {
+		kind  Kind
+		items []string
+		want  string
+	}{
+		{Networks, []string{"10.0.0.0/33"}, `"10.0.0.0/33" is not`},
+		{Networks, []string{"10.1.1.1-10.1.1.9，10.0.0.0/33"}, `entry 2: "10.0.0.0/33" is not`},
+		{Networks, []string{"10.1.1.1", "-", "10.1.1.9", "::1 10.0.0.0/33"}, `entry 3: "10.0.0.0/33" is not`},
+		{Address, []string{"10.1", "10.1.1.1"}, `entry 1: "10.1" is not`},
+	} {
+		_, err := tc.kind.NormalizeList(tc.items, testNow)
+		if err == nil || !strings.HasPrefix(err.Error(), tc.want) {
+			t.Errorf("NormalizeList(%q) = %v, want %s…", tc.items, err, tc.want)
+		}
+	}
+}

@@ -2,7 +2,6 @@ package settings
 
 import (
 	"fmt"
-	"net/netip"
 	"slices"
 	"strings"
 
@@ -17,11 +16,16 @@ const networksMax = 1024
 func ParseNetworks(texts []string) ([]string, error) {
 	var out []string
 	for i, word := range uservalue.SplitNetworks(strings.Join(texts, ",")) {
-		list, problem := readHomeNetwork(word)
-		if problem != "" {
-			return nil, fmt.Errorf("entry %d, %.60q, %s", i+1, word, problem)
+		network, err := uservalue.ParseNetwork(word)
+		if err != nil {
+			return nil, fmt.Errorf("entry %d, %.60q, is no address, network or range; write such as 10.20.0.0/16 or 10.20.1.1-10.20.1.99",
+				i+1, word)
 		}
-		for _, p := range list {
+		if network.Prefix().Bits() == 0 {
+			// The API has split ranges into networks by now, so a position would not be the one that was typed.
+			return nil, fmt.Errorf("%.60q is every address, and nothing would be outside; list the networks to protect", word)
+		}
+		for _, p := range network.Prefixes() {
 			if !slices.Contains(out, p.String()) {
 				out = append(out, p.String())
 			}
@@ -31,15 +35,4 @@ func ParseNetworks(texts []string) ([]string, error) {
 		}
 	}
 	return out, nil
-}
-
-func readHomeNetwork(word string) (list []netip.Prefix, problem string) {
-	network, err := uservalue.ParseNetwork(word)
-	switch {
-	case err != nil:
-		return nil, "is no address, network or range; write such as 10.20.0.0/16 or 10.20.1.1-10.20.1.99"
-	case network.Prefix().Bits() == 0:
-		return nil, "is every address, and nothing would be outside; list the networks to protect"
-	}
-	return network.Prefixes(), ""
 }

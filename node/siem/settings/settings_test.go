@@ -250,7 +250,7 @@ func TestNetworksAsPeopleWriteThem(t *testing.T) {
 		"255.255.255.254～255.255.255.255": "255.255.255.254/31",
 		"10.0.0.0/8 10.0.0.0/33":          `entry 2, "10.0.0.0/33", is no address`,
 		"10.0.0.9-10.0.0.1":               "entry 1",
-		"0.0.0.0/0":                       `entry 1, "0.0.0.0/0", is every address`,
+		"0.0.0.0/0":                       `"0.0.0.0/0" is every address`,
 	} {
 		list, err := ParseNetworks([]string{text})
 		if err == nil && strings.Join(list, " ") != want || err != nil && !strings.HasPrefix(err.Error(), want) {
@@ -265,7 +265,14 @@ func TestARangeIsCoveredExactly(t *testing.T) {
 	for range 100 {
 		from := r.IntN(512)
 		to := from + r.IntN(512)
-		list, _ := readHomeNetwork(at(from).String() + "-" + at(to).String())
+		networks, err := ParseNetworks([]string{at(from).String() + "-" + at(to).String()})
+		if err != nil {
+			t.Fatal(err)
+		}
+		var list []netip.Prefix
+		for _, network := range networks {
+			list = append(list, netip.MustParsePrefix(network))
+		}
 		for n := range 1024 {
 			if slices.ContainsFunc(list, func(p netip.Prefix) bool {
 				return p.Contains(at(n))

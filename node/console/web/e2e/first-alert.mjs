@@ -51,9 +51,15 @@ await onEmptyInstall(async ({ page, folder, step, logIn, visit, inServerNetwork,
 
   await step('the top bar leads back; home networks are read as typed', async () => {
     await page.getByRole('link', { name: '初始设置 3/8' }).click()
-    await page.fill('#home_networks textarea', '10.106.0.0/33')
-    await press('#home_networks', '保存')
-    await sees('#home_networks', '第 1 项“10.106.0.0/33”无法识别')
+    for (const [typed, refusal] of [
+      ['10.106.0.0/33', '“10.106.0.0/33”无法识别'],
+      ['10.1.1.1-10.1.1.9，10.106.0.0/33', '第 2 项“10.106.0.0/33”无法识别'],
+      ['10.1.1.1-10.1.1.9，0.0.0.0/0', '“0.0.0.0/0”包含所有地址'],
+    ]) {
+      await page.fill('#home_networks textarea', typed)
+      await press('#home_networks', '保存')
+      await sees('#home_networks', refusal)
+    }
     await page.fill('#home_networks textarea', '10.106.8.0/26，192.168.1.1-192.168.1.1')
     await press('#home_networks', '保存')
     await done('home_networks')

@@ -52,8 +52,9 @@ const causes = {
   filter: /is no filter: column (\d+)/,
   name: /there is already the \w+ (.+)$/,
   agent: /one input of type agent/,
-  network: /^entry (\d+), "(.*)", is no address/,
-  everything: /^entry (\d+), "(.*)", is every address/,
+  network: /^networks: entry (\d+): "(.*)" is not an address/,
+  only_network: /^networks: "(.*)" is not an address/,
+  everything: /^"(.*)" is every address/,
 }
 
 /**

@@ -343,9 +343,13 @@ export default {
         '第 {0} 项“{1}”无法识别。请写成 10.20.0.0/16 或 10.20.1.1-10.20.1.99 的形式。',
         'Entry {0}, “{1}”, is invalid. Use the format 10.20.0.0/16 or 10.20.1.1-10.20.1.99.',
       ],
+      only_network: [
+        '“{0}”无法识别。请写成 10.20.0.0/16 或 10.20.1.1-10.20.1.99 的形式。',
+        '“{0}” is invalid. Use the format 10.20.0.0/16 or 10.20.1.1-10.20.1.99.',
+      ],
       everything: [
-        '第 {0} 项“{1}”包含所有地址，将无法区分内外。请只填要保护的网段。',
-        'Entry {0}, “{1}”, covers all addresses. List only the networks to protect.',
+        '“{0}”包含所有地址，将无法区分内外。请只填要保护的网段。',
+        '“{0}” covers all addresses. List only the networks to protect.',
       ],
     },
   },
