@@ -124,6 +124,8 @@ export default async function (stage) {
     await page.waitForSelector('dialog [name=match]')
     await check(page, 'the question for a reason')
     await page.keyboard.insertText('本单位的渗透测试')
+    const exceptionFields = await page.locator('dialog .exception input:enabled').count()
+    await press(page, ...Array(exceptionFields).fill('Tab'))
     await press(page, 'Tab', 'ArrowDown', 'Tab', 'Space')
     // The attack may already count as real, which must then be accepted.
     for (const box of await page.locator('dialog [name=accept]').all()) await box.press('Space')
