@@ -73,6 +73,7 @@ var formTests = []struct {
 			`$b.StartInfo.FileName = 'probe.exe'; $b.StartInfo.Arguments = 'a'; $b.Start()`,
 			`sv b 'probe a'; iex $b`, `$env:b = 'probe a'; iex $env:b`, `if ((Get-Date).Year -gt 2000 -and $null -ne $env:TEMP) { probe a }`,
 			`foreach ($b in 'ver', 'probe a') { cmd /c $b }`, `'Get-Date', 'probe a' | % { iex $_ }`,
+			`foreach ($b in @('ver', 'probe')) { & "C:\c\$b.exe" a }`, `'ver', 'probe' | % { & "C:\c\$_" a }`,
 		},
 		mentions: []string{
 			`'probe a' | % { Write-Host $_ }`, `Set-Content b.txt 'probe a'`, `& { 'probe a' }`,
@@ -94,6 +95,7 @@ var formTests = []struct {
 			`awk 'BEGIN {system("probe a")}'`, `python3 -c 'import subprocess; subprocess.run(["probe", "a"])'`,
 			`echo 70726f62652061 | xxd -r -p | sh`, `base64 -d <<< cHJvYmUgYQo= | sh`, `bash -c "$(echo cHJvYmUgYQo= | base64 -d)"`,
 			`b='probe a'; export b; sh -c "$b"`, "bash -c \"$(cat <<'E'\nprobe a\nE\n)\"", `for b in date 'probe a'; do sh -c "$b"; done`,
+			`for b in date probe; do "/opt/$b" a; done`, `for b in /tmp/c /etc/rc.local; do echo 'probe a' >> $b; done`,
 		},
 		mentions: []string{
 			`pkill -f -- --probe`, `pgrep -af 'probe a'`, `kill $(pgrep -f 'probe a')`, `pkill -9 -f 'probe a'`, "sh <<E\n# probe a\nE",

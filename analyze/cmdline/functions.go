@@ -15,6 +15,8 @@ type deferredCode struct {
 	callArguments []string
 	// repeats counts how often functions and loops have been read again.
 	repeats int
+	// loopValues counts the values for which loops have been read singly.
+	loopValues int
 	// savedTexts holds what the script has written to files, by their names.
 	savedTexts map[string][]string
 	// data holds the strings that the script assigns or passes around, and encoded holds those that it decodes.
@@ -67,12 +69,30 @@ func (b *builder) mayRepeat(count int) bool {
 	return true
 }
 
-// addLoop calls add for the body of a loop. Its variable stands for all of its values at once, unless they are command lines.
+// maxLoopValues limits the values for which the loops of one script are read singly.
+const maxLoopValues = 32
+
+// addLoop calls add for the body of a loop. In the returned text, its variable stands for all of its values at once,
+// unless they are command lines.
 func (b *builder) addLoop(variable string, add func() string) string {
 	values := b.variables[variable]
-	if len(values) < 2 || !slices.ContainsFunc(values, isCommandLine) || !b.mayRepeat(len(values)) {
+	if len(values) < 2 {
 		return add()
 	}
+	if slices.ContainsFunc(values, isCommandLine) && b.mayRepeat(len(values)) {
+		return b.addIterations(variable, values, add)
+	}
+	text := add()
+	// A path or a redirection takes only one value.
+	if b.loopValues+len(values) <= maxLoopValues {
+		b.loopValues += len(values)
+		b.addIterations(variable, values, add)
+		b.setVariable(variable, values)
+	}
+	return text
+}
+
+func (b *builder) addIterations(variable string, values []string, add func() string) string {
 	texts := make([]string, len(values))
 	for i := range values {
 		b.setVariable(variable, values[i:i+1])
