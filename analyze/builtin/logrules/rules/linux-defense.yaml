@@ -23,11 +23,17 @@ detection:
   - {Tool: shred, Arguments|startswith: /var/log/}
   - {Tool: [rm, shred], Arguments|re: '^/var/log/([wb]tmp|secure|auth\.log|audit/audit\.log)\*$'}
   - {Tool: mv, Arguments: *logs, OutputFolder: shared}
-  - {Tool: find, Command|re: '^\S+ /\S* (-(type f|maxdepth \d) )*-i?name ([wb]tmp|lastlog|secure|auth\.log|audit\.log)\*? (-type f )?(-delete|-exec (\S*/)?(rm|shred|truncate) )'}
+  found: {Tool: find, Command|re: ' -(delete|exec(dir)? (\S*/)?(rm|shred|truncate) )'}
+  piped: {Tool: find, PipedTo: [rm, shred, truncate]}
+  chosen:
+  - Command|re: '^\S+ /\S* (-(type f|maxdepth \d|[acm](min|time) \S+) )*-i?name ([wb]tmp|lastlog|secure|auth\.log|audit\.log)\*?( |$)'
+  - {Arguments: [/var/log, /var/log/], Command|re: '[^!] -[cm](min|time) -\d'}
+  # Only an age of a day or more spares the files that are being written.
+  old: {Command|re: '[^!] -[acm](time \+\d|min \+(\d{5}|[2-9]\d{3}|1[4-9]\d\d))| (!|-not) -([cm](min|time) -|newer)'}
   overwritten: {Output: *logs}
   # The rule linux-traces-forged reports the last four programs.
   kept: [{Tool: [touch, sed, ln, dd, utmpdump]}, {OutputMode: append}]
-  condition: removed or (overwritten and not kept)
+  condition: removed or ((found or piped) and chosen and not old) or (overwritten and not kept)
 ---
 name: linux-traces-forged
 title: Linux logs or shell history were edited
@@ -50,10 +56,10 @@ detection:
   condition: forged and not client and not container
 ---
 name: linux-journal-emptied
-title: The journal of a Linux machine was emptied
-title_zh: Linux 系统日志（journal）被清空
-description: The command removed all archived records of the journal. That is also done to free space and to build images.
-description_zh: 命令删除了 journal 的全部归档记录。清理磁盘和制作镜像时也会这样做。
+title: The journal or the log folder of a Linux machine was emptied
+title_zh: Linux 系统日志（journal 或日志目录）被清空
+description: The command removed all archived records of the journal, or emptied /var/log. That is also done to free space and to build images.
+description_zh: 命令删除了 journal 的全部归档记录，或清空了 /var/log。清理磁盘和制作镜像时也会这样做。
 level: high
 proves: intrusion victim:suspicious
 routine: always
@@ -61,7 +67,10 @@ tags: [attack.t1070.002]
 logsource: {product: linux, category: command}
 detection:
   emptied: {Tool: journalctl, Arguments|re: '^--vacuum-(time=[01](s|sec|seconds?)?|size=[01][KM]?)$'}
-  condition: emptied
+  folder:
+  - {Tool: find, Command|re: '^\S+ /var/log/? (-(type f|m(in|ax)depth \d) )*-(delete|exec(dir)? (\S*/)?(rm|truncate) )'}
+  - {Tool: find, Command|re: '^\S+ /var/log/?( -(type f|m(in|ax)depth \d|print0))*$', PipedTo: [rm, truncate]}
+  condition: emptied or folder
 ---
 name: linux-history-disabled
 title: The shell history was turned off
