@@ -41,7 +41,11 @@ var (
 	// bystanderWords matches words such as victim (受害), target (目标), contact (联系) and allowlist (白名单).
 	bystanderWords = lazyregexp.New(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
 		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
+		`[你贵我](?:单位|局|院|司|中心)(?:所属|名下|出口|公网|互联网)*(?:ip|地址|域名|网站|主机|服务器)+[为是]?$|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
+	// contactAtEnd matches "has visited" and similar verbs. After a victim, their object is the server.
+	contactAtEnd          = lazyregexp.New(`(?:访问|连接|请求|解析)[了过]$`)
+	hostileWord           = lazyregexp.New(hostileWords + `|伪装|冒充|假冒`)
 	hostileQualifierAtEnd = lazyregexp.New(`(?:` + hostileWords + `)(?:的|以下|下列|如下|主机|服务器|网站|程序|软件|文件|下载|源)*$`)
 	hostileNounAtEnd      = lazyregexp.New(`(?:` + hostileNouns + `)(?:主机|服务器|以下|下列)?$`)
 	digestName            = lazyregexp.New(`^` + digestWords + `$`)
@@ -72,7 +76,8 @@ func labelOf(text string) label {
 		hostileMatch = hostileQualifierAtEnd.FindStringIndex(strings.TrimRight(beforeKind, "_-"))
 	}
 	bystanderMatches := bystanderWords.FindAllStringIndex(withParentheses, -1)
-	isBystander := bystanderMatches != nil
+	isVisited := contactAtEnd.MatchString(beforeKind) && !hostileWord.MatchString(text)
+	isBystander := bystanderMatches != nil && !isVisited
 	if isBystander && hostileMatch != nil {
 		// Both kinds of word occur, so the later one, which is nearer the value, decides.
 		lastBystanderEnd := bystanderMatches[len(bystanderMatches)-1][1]

@@ -173,7 +173,6 @@ var (
 	fileHeading = lazyregexp.New(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// updateHeading matches a heading that announces a vendor's link to a fixed version.
 	updateHeading = lazyregexp.New(`(?:厂商|官方|升级|新版|修复|补丁).*(?:地址|链接|网址)(?:如下|为)?[:：]?$`)
-	hostileWord   = lazyregexp.New(hostileWords + `|伪装|冒充|假冒`)
 	// fileName matches file extensions, some of which are also top-level domains.
 	fileName = lazyregexp.New(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	// listNumberPrefix matches a list number, such as "2.", regardless of the text that follows it.

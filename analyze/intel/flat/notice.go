@@ -3,6 +3,8 @@ package flat
 import (
 	"slices"
 	"strings"
+
+	"fengsui/internal/lazyregexp"
 )
 
 // ReadMentions is like [Reader.ReadList], but also takes the values that nothing marks as hostile. That suits a search,
@@ -12,11 +14,21 @@ func (r *Reader) ReadMentions(text string) {
 	r.ReadList(joinWrappedDigests(text))
 }
 
+// codeName matches names such as System.IO and Trojan.Agent.cc, whose last part happens to be a top-level domain.
+var codeName = lazyregexp.New(`^[A-Z]\w*(?:\.\w+)*\.[A-Z]\w*(?:\.\w+)*$`)
+
+// acceptUnsure takes the values that nothing marks as hostile, except those that look like a file or a class.
 func (p *phrase) acceptUnsure() {
+	var rejected []string
 	for _, text := range p.unsure {
-		p.values = append(p.values, parseValue("", strings.TrimRight(text, "."))...)
+		text = strings.TrimRight(text, ".")
+		if codeName.MatchString(text) || fileName.MatchString(text) && strings.Count(text, ".") == 1 {
+			rejected = append(rejected, text)
+		} else {
+			p.values = append(p.values, parseValue("", text)...)
+		}
 	}
-	p.unsure = nil
+	p.unsure = rejected
 }
 
 // SplitNotice separates a table from the prose around it. Both keep their line numbers, and the table keeps the lines

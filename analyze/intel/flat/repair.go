@@ -38,11 +38,27 @@ func restoreDots(text string) string {
 // slashedEndpoints matches hosts with ports that only slashes separate, which would parse as one URL.
 var slashedEndpoints = lazyregexp.New(`(?:^|[^\w./-])[\w-]+\.[\w.-]+:\d+(?:/[\w-]+\.[\w.-]+:\d+)+`)
 
+// slashedAddresses matches addresses that only slashes separate. A network mask begins with 0 or 255.
+var slashedAddresses = lazyregexp.New(`(?:^|[^\w./-])` + ipv4 + `(?:/(?:[1-9]\d?|1\d\d|2[0-2]\d)(?:\.\d{1,3}){3})+`)
+
 func separateEndpoints(text string) string {
 	if !strings.Contains(text, "/") {
 		return text
 	}
-	return slashedEndpoints.ReplaceAllStringFunc(text, func(run string) string { return strings.ReplaceAll(run, "/", "、") })
+	separate := func(run string) string { return strings.ReplaceAll(run, "/", "、") }
+	text = slashedEndpoints.ReplaceAllStringFunc(text, separate)
+	return slashedAddresses.ReplaceAllStringFunc(text, separate)
+}
+
+// boldText captures what Markdown prints in bold. It does not match the stars that mask a part of a value.
+var boldText = lazyregexp.New(`\B\*\*([^*.\s][^*]*[^*.\s])\*\*\B`)
+
+// removeMarkup removes what is left of Markdown and HTML in a copied text.
+func removeMarkup(text string) string {
+	if strings.Contains(text, "**") {
+		text = boldText.ReplaceAllString(text, "$1")
+	}
+	return strings.ReplaceAll(text, "&nbsp;", " ")
 }
 
 func isWholeValue(word string) bool {

@@ -68,7 +68,7 @@ func normalizeWidth(text string) string {
 			return ' '
 		}
 		return r
-	}, text))
+	}, removeMarkup(text)))
 	text = spacedAddress.ReplaceAllString(restoreDots(text), "$1.$2.$3.$4")
 	text = separateEndpoints(text)
 	// Rewrite address ranges as from-to, and addresses with a network mask as address/mask.

@@ -62,6 +62,12 @@ func parseValue(kind, word string) []threat.Observable {
 	if !ok {
 		return nil
 	}
+	// Notices call a bare name a 网址 (web address). It stands for the whole site, also in DNS and TLS.
+	if observable.Kind == threat.URL && !strings.ContainsAny(word, "/?") {
+		if host, isHost := threat.ParseObservable("", word); isHost && host.Host() != "" {
+			observable = host
+		}
+	}
 	// Reject a file name that parses as a domain.
 	if observable.Kind == threat.Domain && slices.Contains(fileEndings, lastLabel(observable.Value)) {
 		return nil
@@ -100,6 +106,10 @@ func isBare(text string) bool {
 		}
 		endsWithSeparator := strings.HasSuffix(text, ",") || strings.HasSuffix(text, ";")
 		return !endsWithSeparator && urlStart.MatchString(text)
+	}
+	const dotsOfTwoAddresses = 6
+	if strings.Count(text, ".") >= dotsOfTwoAddresses && slashedAddresses.MatchString(text) {
+		return false
 	}
 	return !strings.ContainsFunc(text, func(r rune) bool {
 		return r >= utf8.RuneSelf || unicode.IsSpace(r) || strings.ContainsRune(`,;"|(`, r)

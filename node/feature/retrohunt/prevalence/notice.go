@@ -67,13 +67,26 @@ func listClaimKeys(c claim.Claim, isHostile bool) []fact.Key {
 		if _, err := netip.ParseAddr(host); err == nil {
 			return append(keys, fact.Key{Kind: fact.Address, Value: host})
 		}
-		// Traffic shows only the name of an encrypted page, so the URL alone would find nobody.
-		if isHostile && strings.HasPrefix(c.Value, "https://") && !trace.IsPublicService(host) {
+		if standsForServer(c.Value, isHostile) && !trace.IsPublicService(host) {
 			keys = append(keys, fact.Key{Kind: fact.Domain, Value: host})
 		}
 		return keys
 	}
 	return nil
+}
+
+// standsForServer reports whether a URL is also searched by the name of its server. Traffic shows only the name for an
+// encrypted page, and for a protocol such as a mining pool's.
+func standsForServer(url string, isHostile bool) bool {
+	scheme, rest, _ := strings.Cut(url, "://")
+	_, page, _ := strings.Cut(rest, "/")
+	switch scheme {
+	case "http":
+		return isHostile && page == ""
+	case "https":
+		return isHostile
+	}
+	return true
 }
 
 // readStructured reads a feed or a table as an import does, and returns the prose that remains.
@@ -117,7 +130,8 @@ func parseNotice(text string) (keys []fact.Key, result NoticeResult, err error) 
 		if c.Benign || c.Revoked {
 			continue
 		}
-		isDefanged := !strings.Contains(lowerText, "https://"+c.Observable().Host())
+		scheme, _, _ := strings.Cut(c.Value, "://")
+		isDefanged := !strings.Contains(lowerText, scheme+"://"+c.Observable().Host())
 		claimKeys := listClaimKeys(c, isImportable[c.Value] || isDefanged)
 		searchable := slices.DeleteFunc(claimKeys, func(key fact.Key) bool { return !isSearchable(key) })
 		if len(searchable) == 0 {
