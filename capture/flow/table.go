@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"time"
 
+	"fengsui/capture/internal/prefetch"
 	"fengsui/capture/packet"
 	"fengsui/capture/stream"
 )
@@ -154,6 +155,7 @@ func (t *Table) Packet(p *packet.Packet) (f *Flow, dir Direction, isNew bool) {
 			t.finish(f, EndTimeout)
 			f = nil
 		case f.TCP != nil && p.Kind == packet.KindTCP:
+			prefetch.Value(f.TCP)
 			// Renewal reports whether the packet begins a new connection on the same addresses and ports. If the SYN of
 			// that connection arrived before this packet, Renewal returns it too, and the new flow keeps it in Opening.
 			earlierSYN, isNewConnection = f.TCP.Renewal(p, dir)

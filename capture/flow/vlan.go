@@ -1,5 +1,7 @@
 package flow
 
+import "fengsui/capture/internal/prefetch"
+
 // VLANMode selects how VLAN tags distinguish flows.
 type VLANMode uint8
 
@@ -29,6 +31,7 @@ func (t *Table) find(key *Key, swapped, join bool) (f *Flow, hash uint64, spille
 	var alreadyJoined, joinable *Flow
 	siblings := 0
 	for f = t.buckets[hash&t.mask]; f != nil; f = f.link.chain {
+		prefetch.Value(f)
 		// Skip flows that differ in anything but their tags. a and b are the addresses, and rest includes the ports and
 		// the protocol.
 		if f.Key.rest != key.rest || f.Key.a != key.a || f.Key.b != key.b {

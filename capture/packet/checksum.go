@@ -107,6 +107,12 @@ func sum(acc uint64, b []byte) uint64 {
 		acc += carry
 		b = b[8:]
 	}
+	// An IP header of 20 bytes ends here.
+	if len(b) >= 4 {
+		acc, carry = bits.Add64(acc, uint64(binary.LittleEndian.Uint32(b)), 0)
+		acc += carry
+		b = b[4:]
+	}
 	var tail uint64
 	for i, c := range b {
 		tail |= uint64(c) << (8 * i)

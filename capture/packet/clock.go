@@ -1,6 +1,10 @@
 package packet
 
-import "time"
+import (
+	"time"
+
+	"fengsui/internal/timeutil"
+)
 
 const (
 	clockSlack   = time.Second    // packets may be this much out of order
@@ -17,7 +21,7 @@ type Clock struct {
 
 // At advances the clock to a packet's timestamp and returns the age.
 func (c *Clock) At(now time.Time) time.Duration {
-	step := now.Sub(c.latest)
+	step := timeutil.Subtract(now, c.latest)
 	if step >= 0 && step <= clockSlack { // the common case
 		c.latest = now
 		c.age += step

@@ -17,6 +17,7 @@ import (
 	"fengsui/capture/source"
 	"fengsui/capture/stream"
 	"fengsui/capture/tunnel"
+	"fengsui/internal/timeutil"
 )
 
 // Config configures a worker. The zero value gives the usual defaults of an IDS.
@@ -158,7 +159,7 @@ func (pi *Pipeline) FrameAt(number uint64, f *source.Frame) {
 	p.Sound = f.Sound
 	pi.processPacket(p, 0)
 	pi.budgetShare.EnforceLimit()
-	if pi.stats.Packets%publishEvery == 0 || f.Time.Sub(pi.lastPublished).Abs() >= publishAfter {
+	if pi.stats.Packets%publishEvery == 0 || timeutil.Subtract(f.Time, pi.lastPublished).Abs() >= publishAfter {
 		pi.lastPublished = f.Time
 		pi.publish()
 	}

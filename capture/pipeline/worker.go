@@ -3,6 +3,7 @@ package pipeline
 import (
 	"fengsui/capture/application"
 	"fengsui/capture/flow"
+	"fengsui/capture/internal/prefetch"
 	"fengsui/capture/packet"
 	"fengsui/capture/proto"
 	"fengsui/capture/stream"
@@ -144,6 +145,7 @@ func (pi *Pipeline) processFlowPacket(p *packet.Packet) {
 		}
 	}
 	fs := f.Layer.(*flowState)
+	prefetch.Value(fs)
 	// pi.ctx is the context that is passed to the flow's parser.
 	pi.ctx.Reset(f, p.Time, &fs.live)
 	pi.ctx.Files = pi.cfg.Files

@@ -52,3 +52,13 @@ func ParseZone(s string) (*time.Location, error) {
 	}
 	return time.LoadLocation(s)
 }
+
+// Subtract returns a-b for times without a monotonic reading, such as those of packets. For close times it is faster than
+// [time.Time.Sub], because it needs no check for overflow.
+func Subtract(a, b time.Time) time.Duration {
+	seconds := a.Unix() - b.Unix()
+	if seconds < -1 || seconds > 1 {
+		return a.Sub(b)
+	}
+	return time.Duration(seconds)*time.Second + time.Duration(a.Nanosecond()-b.Nanosecond())
+}

@@ -37,3 +37,17 @@ func TestNanosRoundTrip(t *testing.T) {
 		}
 	}
 }
+
+func TestSubtractAgreesWithSub(t *testing.T) {
+	times := []time.Time{
+		{}, time.Unix(-1, 5), time.Unix(0, 0), time.Unix(100, 0), time.Unix(100, 999_999_999), time.Unix(101, 1).UTC(),
+		time.Unix(102, 0), time.Unix(1<<40, 0),
+	}
+	for _, a := range times {
+		for _, b := range times {
+			if got, want := Subtract(a, b), a.Sub(b); got != want {
+				t.Errorf("Subtract(%v, %v) = %v, want %v", a, b, got, want)
+			}
+		}
+	}
+}
