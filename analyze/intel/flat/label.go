@@ -39,8 +39,9 @@ const (
 
 var (
 	// bystanderWords matches words such as victim (受害), target (目标), contact (联系) and allowlist (白名单).
-	bystanderWords = lazyregexp.New(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|详[情见]|官网|补丁|白名单|误报|` +
-		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|` +
+	bystanderWords = lazyregexp.New(`受害|[被遭受]攻击|[被受]控|被?感染主机|受影响|失陷[主资终i]|目标|目的|资产|本单位|联系|反馈|参考|官网|补丁|白名单|误报|` +
+		`详见|详情.|(?:^|[^件击本术])详情$|` + // "see details", but not a chapter on the details of the attack
+		`(?:被植入|被挂|存在|含有?)[暗黑]链|[暗黑]链(?:网站|页面|所在)|被篡改|被仿冒|仿冒对象|` +
 		`[你贵我](?:单位|局|院|司|中心)(?:所属|名下|出口|公网|互联网)*(?:ip|地址|域名|网站|主机|服务器)+[为是]?$|` +
 		`victim|target|destination|contact|reference|whitelist|allowlist`)
 	// contactAtEnd matches "has visited" and similar verbs. After a victim, their object is the server.

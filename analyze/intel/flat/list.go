@@ -158,6 +158,7 @@ type listReader struct {
 	prevHadValue bool
 	proseLines   int
 	inFileList   bool // the last heading announced the names of files
+	inChapter    bool // a numbered chapter has begun, so the next one ends the section
 }
 
 var (
@@ -173,6 +174,8 @@ var (
 	fileHeading = lazyregexp.New(`(?i)(?:(?:文件|样本|附件|进程)名称?|(?:样本|恶意|木马|释放)文件|file ?names?)(?:如下)?[:：]?$`)
 	// updateHeading matches a heading that announces a vendor's link to a fixed version.
 	updateHeading = lazyregexp.New(`(?:厂商|官方|升级|新版|修复|补丁).*(?:地址|链接|网址)(?:如下|为)?[:：]?$`)
+	// chapterHeading matches the number of a heading of the first level, such as 二、.
+	chapterHeading = lazyregexp.New(`^[一二三四五六七八九十]+、`)
 	// fileName matches file extensions, some of which are also top-level domains.
 	fileName = lazyregexp.New(`(?i)^[^/:]*\.(?:zip|mov|sh|py|pl|so|7z|` + strings.Join(fileEndings, "|") + `)$`)
 	// listNumberPrefix matches a list number, such as "2.", regardless of the text that follows it.
@@ -185,6 +188,13 @@ func (l *listReader) readLine(line, rest string) {
 	if len(line) > lineBytesMax {
 		l.skip("line", "longer than 8 KiB", line)
 		return
+	}
+	// An import goes on leaving values out until a heading names the attacker, because it may block them.
+	if l.takesUnsure && chapterHeading.MatchString(line) {
+		if l.inChapter {
+			l.section = label{}
+		}
+		l.inChapter = l.section.role != bystander
 	}
 	text, fields, comment := splitLine(l.stripNumber(separateItemNumbers(line), rest))
 	defaultLabel := l.section

@@ -137,13 +137,18 @@ func (r *phraseReader) readWord(text string) {
 	}
 }
 
+// verbAtEnd matches the verbs and prepositions that put a value into a sentence, such as 使用 (use) and 排查 (check for).
+var verbAtEnd = lazyregexp.New(`(?:使用|利用|通过|关注|排查|核查|连接|请求|来自|对|向|从)[了过到]?$`)
+
 // readValue adds a value to the accepted, bystander or unsure list, according to its label and the value before it. The
 // switch chooses the list by setting accepting and rejectedInto, and the value is appended afterwards.
 func (r *phraseReader) readValue(text string, values []threat.Observable, valueLabel label) {
 	isFirst := !r.seenValue
 	hasLabel := r.labelWords != ""
 	continuesList := !hasLabel && r.bracketDepth == 0 && (r.afterSeparator || sameFamily(r.lastValue, values[0]))
-	underBystanderHeading := r.inheritedLabel.role == bystander || r.leadingLabel.role == bystander
+	// An earlier clause may mention assets or targets, and says nothing about the object of this one.
+	isObject := verbAtEnd.MatchString(r.labelWords)
+	underBystanderHeading := r.inheritedLabel.role == bystander || r.leadingLabel.role == bystander && !isObject
 	inBystanderList := r.rejectedInto == &r.bystanders
 	switch {
 	// The value is a victim's or a contact's if its label says so, or if it is the first under such a heading and its

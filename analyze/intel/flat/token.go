@@ -185,7 +185,7 @@ func urlLength(text string) int {
 		url = url[:at[0]]
 	}
 	// a closing bracket without an opening one belongs to the text around the URL
-	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}} {
+	for _, pair := range [][2]string{{"（", "）"}, {"(", ")"}, {"[", "]"}, {"{", "}"}} {
 		if at := strings.Index(url, pair[1]); at >= 0 && !strings.Contains(url[:at], pair[0]) {
 			url = url[:at]
 		}
