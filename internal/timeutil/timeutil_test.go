@@ -40,7 +40,8 @@ func TestNanosRoundTrip(t *testing.T) {
 
 func TestSubtractAgreesWithSub(t *testing.T) {
 	times := []time.Time{
-		{}, time.Unix(-1, 5), time.Unix(0, 0), time.Unix(100, 0), time.Unix(100, 999_999_999), time.Unix(101, 1).UTC(),
+		{},
+		time.Unix(-1, 5), time.Unix(0, 0), time.Unix(100, 0), time.Unix(100, 999_999_999), time.Unix(101, 1).UTC(),
 		time.Unix(102, 0), time.Unix(1<<40, 0),
 	}
 	for _, a := range times {
