@@ -135,6 +135,8 @@ func (m *machine) checkIsolation() {
 
 func (m *machine) blockPeer(duration string) {
 	m.t.Helper()
+	// A list spares the home network, which by default holds all private addresses.
+	m.run("fengsui capture home " + ownAddress)
 	m.run("fengsui enforce method machine")
 	m.run("echo " + peerAddress + " | fengsui policy issue blocklist test - --yes --until " + duration)
 	m.awaitPeer(false)
