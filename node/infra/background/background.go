@@ -139,6 +139,10 @@ func (r *Runner) repeat(ctx context.Context, job Job) {
 	}
 	task.Sleep(ctx, job.Delay)
 	for ctx.Err() == nil {
+		// A change of leader may wake the job before its term is ended.
+		if !job.EveryNode && !r.awaitRole(ctx, true /* leader */) {
+			return
+		}
 		changes := []<-chan struct{}{r.watchLeader()}
 		for _, watch := range job.Watch {
 			changes = append(changes, watch())

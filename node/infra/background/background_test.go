@@ -110,6 +110,19 @@ func TestJobRunsOnlyWhileItsNodeLeads(t *testing.T) {
 	})
 }
 
+func TestJobMakesNoPassBeforeItsLostTermIsEnded(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		r, cluster := start(t, "n1", Job{Pass: Every(time.Minute, succeed)})
+		cluster.mu.Lock()
+		cluster.leader = "n2" // the watchers have not been woken yet
+		cluster.mu.Unlock()
+		advance(time.Hour)
+		checkPasses(t, r, "after the loss of leadership", 1)
+		cluster.elect("n1")
+		checkPasses(t, r, "after it has returned", 2)
+	})
+}
+
 func TestChangesStartAPassAfterThePause(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		signal := make(chan struct{}, 1)
