@@ -54,7 +54,7 @@ func (r runner) command(race bool, args []string) *exec.Cmd {
 func (r runner) timeout(race bool) time.Duration {
 	runs := time.Duration(max(r.count, 1))
 	if race {
-		return runs * 40 * time.Minute
+		return runs * 60 * time.Minute
 	}
 	return runs * 30 * time.Minute
 }
