@@ -13,7 +13,7 @@ import (
 // because it looks for missing synchronization and not for accesses at the same instant.
 func RunInBubble(t *testing.T, test func(*testing.T)) {
 	t.Helper()
-	if raceDetector {
+	if RaceDetector {
 		previous := runtime.GOMAXPROCS(1)
 		defer runtime.GOMAXPROCS(previous)
 	}

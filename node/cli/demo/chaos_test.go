@@ -25,7 +25,7 @@ const chaosBudget = 2 * time.Minute
 func labConfig(t *testing.T) LabConfig {
 	t.Helper()
 	c := LabConfig{Environ: []string{"TEST_AS_FENGSUI=1"}, Seed: 1}
-	if raceDetector {
+	if testenv.RaceDetector {
 		c.Binary = filepath.Join(t.TempDir(), "fengsui")
 		build := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", c.Binary, "fengsui")
 		if out, err := build.CombinedOutput(); err != nil {

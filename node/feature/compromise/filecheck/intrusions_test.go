@@ -106,9 +106,30 @@ func TestRecordingsOfTheRealAuditd(t *testing.T) {
 }
 
 func TestEveryRunGivesTheSameResult(t *testing.T) {
-	recordings := testenv.Data(t, "recordings-logs")
-	first := checkPaths(t, recordings)
-	if second := checkPaths(t, recordings); !reflect.DeepEqual(first, second) {
+	recordings := []string{testenv.Data(t, "recordings-logs")}
+	if testenv.RaceDetector {
+		// All of them would take half an hour.
+		recordings = sampleFiles(t, recordings[0], 8)
+	}
+	first := checkPaths(t, recordings...)
+	if len(first.Hosts) == 0 {
+		t.Fatal("the check found no host")
+	}
+	if second := checkPaths(t, recordings...); !reflect.DeepEqual(first, second) {
 		t.Error("two checks of the same files differ")
 	}
+}
+
+// sampleFiles returns one of every n entries of a folder.
+func sampleFiles(t *testing.T, dir string, n int) []string {
+	t.Helper()
+	all, err := filepath.Glob(filepath.Join(dir, "*"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var sample []string
+	for group := range slices.Chunk(all, n) {
+		sample = append(sample, group[0])
+	}
+	return sample
 }

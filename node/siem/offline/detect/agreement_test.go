@@ -261,7 +261,7 @@ func oursSeen(tb testing.TB, set *signature.Set, pcap string) *seen {
 // of the reference engine, Suricata 8.0.8. AGREEMENT=full lists each difference (ours/reference), AGREEMENT_ONLY=text
 // restricts it to captures whose name contains the text.
 func TestAgreement(t *testing.T) {
-	if raceDetector {
+	if testenv.RaceDetector {
 		t.Skip("one goroutine and minutes of its time: make agreement runs it without the race detector")
 	}
 	set := loadRuleset(t)

@@ -27,7 +27,7 @@ func TestWorkersAgreeOnCaptures(t *testing.T) {
 	}
 	total := 0
 	for i, name := range names {
-		if raceDetector && i%12 != 1 {
+		if testenv.RaceDetector && i%12 != 1 {
 			continue // a few are enough to find races; make agreement runs all
 		}
 		one, three := alertsOf(t, set, name, 1), alertsOf(t, set, name, 3)
@@ -43,7 +43,7 @@ func TestWorkersAgreeOnCaptures(t *testing.T) {
 			}
 		}
 	}
-	if total < 1000 && !raceDetector {
+	if total < 1000 && !testenv.RaceDetector {
 		t.Errorf("only %d alerts compared", total)
 	}
 }
