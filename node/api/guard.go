@@ -412,7 +412,7 @@ func HandleUpload[I, O any](r *Router, tag string, o Operation, f func(context.C
 // operations that the display reads, and only as far as its owner may.
 var (
 	wallOperations = []string{
-		"me", "status", "topology", "balance", "map", "posture", "feeds", "log-hosts",
+		"me", "status", "topology", "balance", "map", "posture", "feeds", "log-hosts", "fleet",
 		"compromised-summary", "attackers", "alert-groups", "waiting-alerts", "cases", "cases-due",
 	}
 	wallRights = []user.Right{user.RightViewSite, user.RightAlerts, user.RightCases}

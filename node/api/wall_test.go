@@ -19,6 +19,7 @@ func TestTheTokenOfAWallDisplayOpensOnlyWhatItShows(t *testing.T) {
 		{user.RoleAnalyst, Operation{ID: "me", OwnAccount: true}, true},
 		{user.RoleAnalyst, Operation{ID: "alert-groups", Need: user.RightAlerts}, true},
 		{user.RoleSystem, Operation{ID: "alert-groups", Need: user.RightAlerts}, false},
+		{user.RoleAnalyst, Operation{ID: "fleet", Need: user.RightViewSite}, true},
 		{user.RoleAnalyst, Operation{ID: "query", Need: user.RightAlerts}, false},
 		{user.RoleAnalyst, Operation{ID: "open-case", Need: user.RightCases}, false},
 		{user.RoleAnalyst, Operation{ID: "make-token", OwnAccount: true}, false},
