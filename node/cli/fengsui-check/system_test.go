@@ -134,7 +134,13 @@ func TestThisMachineUnderWine(t *testing.T) {
 func listVerdicts(result filecheck.CheckResult) []string {
 	lines := []string{fmt.Sprint(result.Events, result.Complete)}
 	for _, h := range result.Hosts {
-		lines = append(lines, fmt.Sprint(h.Host, h.Certainty, h.Threats, h.Reasons))
+		lines = append(lines, fmt.Sprint(h.Host, h.Certainty, h.Threats))
+		for _, r := range h.Reasons {
+			lines = append(lines, fmt.Sprint(h.Host, r.Strength, r.Text))
+			if r.Finding != nil {
+				lines = append(lines, fmt.Sprint(h.Host, *r.Finding))
+			}
+		}
 	}
 	for _, d := range result.Timeline {
 		lines = append(lines, fmt.Sprint(d.Host, d.Rule, d.Count, d.First))
