@@ -14,9 +14,18 @@ const weakPasswordPatterns = {
   past: /one of the last (\d+)/,
 }
 
+/**
+ * Matches the English name of a field at the start of a Chinese message that quotes the field's value. The user has seen
+ * only the field's label, and knows the field by that value.
+ */
+const fieldNameBeforeValue = /^[a-z_]+：(?=(第 \d+ 项：)?("|地址范围))/
+
 /** Returns the node's own description of a problem, with its hint, in the user's language. */
 export function errorDetailOf(e: Problem): string {
-  if (i18n.global.locale.value === 'zh' && e.zh) return e.zh.hint ? `${e.zh.detail}（${e.zh.hint}）` : e.zh.detail
+  if (i18n.global.locale.value === 'zh' && e.zh) {
+    const detail = e.code === 'bad_request' ? e.zh.detail.replace(fieldNameBeforeValue, '') : e.zh.detail
+    return e.zh.hint ? `${detail}（${e.zh.hint}）` : detail
+  }
   // The hint of a denied login is a code, and a Chinese hint does not belong in an English message.
   const showsHint = e.hint && e.code !== 'denied' && !/\p{Script=Han}/u.test(e.hint)
   return showsHint ? `${e.message} (${e.hint})` : e.message
