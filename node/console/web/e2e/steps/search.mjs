@@ -11,6 +11,7 @@ const counts = async (list) => (await list.locator('label .note').allTextContent
 export default async function ({ step, person, demo, open, check, examine, call, until, settled, shot }) {
   /** Opens a search once the stores have taken in what it looks for. */
   async function search(page, store, q) {
+    await settled(page) // a user may run only two queries at once
     await until(`${store} hold ${q}`, async () => (await call(page, 'POST', '/query', { store, expr: q, scope: 'subtree', limit: 1 })).matched)
     await open(page, `/search?${new URLSearchParams({ q, in: store, span: '24h' })}`, '.facet')
   }
@@ -41,8 +42,8 @@ export default async function ({ step, person, demo, open, check, examine, call,
 
   await step('an empty result shows how its query was read', async () => {
     const page = await person('analyst')
-    await open(page, '/search?q=192.0.2.250 目的端口＝1', '.query-reading[open]')
-    assert.equal(await page.textContent('.query-reading p'), '192.0.2.250 AND destination.port=1')
+    await open(page, '/search?q=192.0.2.250 目的端口＝1', '.query-reading')
+    assert.equal(await page.textContent('.query-reading'), '192.0.2.250 AND destination.port=1')
   })
 
   await step('a mistake in a query is shown with its place', async () => {

@@ -201,6 +201,7 @@ async function share() {
             </span>
             <span v-if="search.result.approximate" class="warn">{{ t('search.approximate') }}</span>
           </p>
+          <QueryReading :reading="search.result.reading" :is-empty="!search.rows.length" />
           <div class="result-actions">
             <button v-if="search.rows.length" class="link inline" @click="charting = true">
               <ChartColumn class="icon" />
@@ -222,7 +223,6 @@ async function share() {
         </div>
         <p v-for="note in notes" :key="note" class="warn result-note" role="status">{{ note }}</p>
         <QueryWarnings v-if="!syntaxError" :warnings="search.result?.warnings" />
-        <QueryReading v-if="!syntaxError" :reading="search.result?.reading" :is-empty="!search.rows.length" />
         <BarChart
           v-if="search.rows.length && !search.hasPipes"
           :title="t('search.histogram')"
