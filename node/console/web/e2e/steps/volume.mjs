@@ -39,7 +39,8 @@ async function raiseThree({ demo, until }) {
   )
   try {
     await writeFile(join(dir, 'rules'), rules.join(''))
-    await writeFile(join(dir, 'pcap'), capture('triplet', 210))
+    // Other areas raise alerts from 198.18.0.0/24, which would form attacks with these.
+    await writeFile(join(dir, 'pcap'), capture('triplet', 210, { first: 257 }))
     await demo.cli('province', 'policy', 'issue', 'ruleset', 'triplet', join(dir, 'rules'))
     await until('the rules are in force', async () => {
       const { detection } = JSON.parse(await demo.cli('province', 'node', 'status', '--json'))
@@ -64,9 +65,9 @@ async function workThroughAList(stage) {
     assert.equal(await page.getByRole('columnheader', { name: '站点' }).count(), 0)
     await press(page, '.head', '攻击源')
     await press(page, '.head', '攻击源')
-    await sees(page, '.group:first-child', '198.18.0.210')
+    await sees(page, '.group:first-child', '198.18.1.210')
     await page.reload()
-    await sees(page, '.group:first-child', /Triplet lookup.*ET EXPLOIT.*另 2 条规则.*198\.18\.0\.210/s)
+    await sees(page, '.group:first-child', /Triplet lookup.*ET EXPLOIT.*另 2 条规则.*198\.18\.1\.210/s)
     await press(page, '.group', '另 2 条规则')
     await sees(page, '.group.inner', 'Possible triplet bypass')
     await check(page, 'an unfolded row')
@@ -117,24 +118,24 @@ async function workThroughAList(stage) {
     await open(page, '/alerts?q=triplet&sort=attacker', '.group')
     await page.keyboard.type('jxjx')
     await press(page, '.bulk', '封禁 2 个地址')
-    await sees(page, 'dialog', /未执行.*198\.18\.0\.1.*系统管理员/s)
+    await sees(page, 'dialog', /未执行.*198\.18\.1\.1.*系统管理员/s)
     await press(page, 'dialog', '知道了')
 
     const device = await addScriptDevice(stage.demo)
     await stage.demo.cli('province', 'enforce', 'method', 'device', 'script')
     await press(page, '.bulk', '封禁 2 个地址')
-    await sees(page, 'dialog', /198\.18\.0\.1.*198\.18\.0\.2/s)
+    await sees(page, 'dialog', /198\.18\.1\.1.*198\.18\.1\.2/s)
     await press(page, 'dialog', '封禁')
-    await sees(page, '.toast', /已下令封禁 198\.18\.0\./)
+    await sees(page, '.toast', /已下令封禁 198\.18\.1\./)
     // The device also gets the block lists that other areas have issued.
-    const countBlocks = async () => (await readdir(device)).filter((address) => address.startsWith('198.18.0.')).length
+    const countBlocks = async () => (await readdir(device)).filter((address) => address.startsWith('198.18.1.')).length
     await until('the device blocks both', async () => (await countBlocks()) === 2)
     await page.keyboard.press('z')
     await until('the device blocks neither', async () => (await countBlocks()) === 0)
     await stage.demo.cli('province', 'enforce', 'method', 'none', '--yes')
     await rm(device, { recursive: true })
     await until('it is audited', async () =>
-      /triage: block\W+198\.18\.0\.[12] 198\.18\.0\.[12]/.test(await stage.demo.cli('province', 'audit', 'list', '--json')),
+      /triage: block\W+198\.18\.1\.[12] 198\.18\.1\.[12]/.test(await stage.demo.cli('province', 'audit', 'list', '--json')),
     )
   })
 
