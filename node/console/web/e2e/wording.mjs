@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs'
 const read = (name) => JSON.parse(readFileSync(new URL(name, import.meta.url), 'utf8'))
 const old = read('old-words.json')
 const allowed = read('allowed-words.json')
-const settings = readFileSync(new URL('../../../../deploy/surface/config.txt', import.meta.url), 'utf8').match(/(?<=^key )\S+\.\S+/gm)
+const settings = readFileSync(new URL('../../../../deploy/surface/config.txt', import.meta.url), 'utf8').match(/(?<=^key )\S+[._]\S+/gm)
 /** The lower-case words that may stand in Chinese: terms of the trade, the names that the demo's people have given, and keys of the configuration. */
 const known = new Set([...allowed.terms.split(' '), ...allowed.demo.split(' '), ...settings])
 /** The names of programs, accounts and paths in the titles of built-in detections. Some are plain English, so they may stand only beside Chinese. */
