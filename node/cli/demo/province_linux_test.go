@@ -51,10 +51,10 @@ func TestProvinceIsRunFromAbove(t *testing.T) {
 	p.awaitActions(map[string]string{}, time.Now())
 
 	c := p.counties
+	p.removeSyslogInput(c[4])
 	p.must(fill(filepath.Join(smallDisk, "ballast"), 1<<20))
 	planted := time.Now()
 	p.must(errors.Join(c[1].Kill(), c[2].Kill(), c[3].Kill()))
-	p.runAt(c[4], "uplink", "allow", "read") // the county loses its only input
 	p.runAt(c[5], "input", "add", "syslog", "name=silent", "listen=127.0.0.2:0")
 	p.runAt(c[6], "channel", "remove", "交换目录", "--yes")
 	faults := map[string]string{
@@ -107,6 +107,8 @@ func (p *testProvince) setUpSites() {
 	p.t.Logf("the sites are set up after %v", time.Since(p.began).Round(time.Second))
 }
 
+const syslogSetting = "input syslog name=devices protocol=tcp listen=127.0.0.1:0"
+
 // addSyslogInputs issues the input while one county allows no changes and one is down. Both get it afterwards.
 func (p *testProvince) addSyslogInputs() {
 	readOnly, down := p.counties[len(p.counties)-1], p.counties[len(p.counties)-2]
@@ -115,7 +117,7 @@ func (p *testProvince) addSyslogInputs() {
 	p.must(p.awaitOnlineSites(p.ctx, len(p.lab.Nodes)-2))
 
 	began := time.Now()
-	configure := p.lab.command("site", "configure", "syslog", "input syslog name=devices protocol=tcp listen=127.0.0.1:0",
+	configure := p.lab.command("site", "configure", "syslog", syslogSetting,
 		"--tier", "county", "--yes", "--json", "--data", p.provinceNode.Data)
 	configure.Stderr = p.t.Output()
 	out, err := configure.Output()
@@ -146,6 +148,17 @@ func (p *testProvince) addSyslogInputs() {
 		}
 		return n.sendSyslog(ctx, day.RoutineLog(time.Now()))
 	}))
+}
+
+// removeSyslogInput takes a county's only input, by issuing the settings again for all the others.
+func (p *testProvince) removeSyslogInput(county *Node) {
+	args := []string{"site", "configure", "syslog", syslogSetting, "--yes"}
+	for _, n := range p.counties {
+		if n != county {
+			args = append(args, "--site", n.Site)
+		}
+	}
+	p.runAt(p.provinceNode, args...)
 }
 
 // awaitActions waits until the province lists exactly these causes, each with its sites, at or after notBefore.
