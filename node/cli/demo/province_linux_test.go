@@ -152,7 +152,7 @@ func (p *testProvince) addSyslogInputs() {
 
 // removeSyslogInput takes a county's only input, by issuing the settings again for all the others.
 func (p *testProvince) removeSyslogInput(county *Node) {
-	args := []string{"site", "configure", "syslog", syslogSetting, "--yes"}
+	args := []string{"site", "configure", "syslog", syslogSetting, "--shrink", "--yes"}
 	for _, n := range p.counties {
 		if n != county {
 			args = append(args, "--site", n.Site)
