@@ -81,7 +81,7 @@ type Answers struct {
 	mu sync.Mutex
 	// The services have their own table, so that other answers do not push them out.
 	ofNames, ofServices []answer
-	lastByDomain        []int64          // the time of the latest answer, by findDomainSlot
+	ofDomains           recentSet        // by hashDomainAddress
 	lastByService       map[string]int64 // the time of the latest answer, by domain in serviceDomains
 	first, last         time.Time        // the times of the first and the latest answer
 }
@@ -90,9 +90,9 @@ func findAnswerSlot(address netip.Addr) uint32 {
 	return hashEndpoint(hashSeed, netip.AddrPortFrom(address, 0)) % maxAnswers
 }
 
-// findDomainSlot returns the slot for one address of a domain. The zero address stands for any.
-func findDomainSlot(domain string, address netip.Addr) uint32 {
-	return hashEndpoint(hashBytes(hashSeed, []byte(domain)), netip.AddrPortFrom(address, 0)) % maxAnswers
+// hashDomainAddress returns the hash of a domain with one of its addresses. The zero address stands for any.
+func hashDomainAddress(domain string, address netip.Addr) uint32 {
+	return hashEndpoint(hashBytes(hashSeed, []byte(domain)), netip.AddrPortFrom(address, 0))
 }
 
 func normalizeName(name string) string { return strings.TrimSuffix(strings.ToLower(name), ".") }
@@ -118,7 +118,6 @@ func (a *Answers) Record(name string, addresses []netip.Addr, resolver netip.Add
 	if a.ofNames == nil {
 		a.ofNames, a.ofServices = make([]answer, maxAnswers), make([]answer, maxAnswers)
 		a.lastByService = map[string]int64{}
-		a.lastByDomain = make([]int64, maxAnswers)
 		a.first = at
 	}
 	a.last = at
@@ -129,8 +128,8 @@ func (a *Answers) Record(name string, addresses []netip.Addr, resolver netip.Add
 	}
 	for _, address := range addresses {
 		table[findAnswerSlot(address)] = answer{address.As16(), at.Unix()}
-		a.lastByDomain[findDomainSlot(domain, address)] = at.Unix()
-		a.lastByDomain[findDomainSlot(domain, netip.Addr{})] = at.Unix()
+		a.ofDomains.add(hashDomainAddress(domain, address), at)
+		a.ofDomains.add(hashDomainAddress(domain, netip.Addr{}), at)
 	}
 }
 
@@ -164,6 +163,10 @@ var pushPorts = []uint16{1883, 1884, 5222, 5223, 5228, 5671, 8883, 8884, 8886}
 // client can give any name, so DNS must have given the server's address, unless the sensor may have missed that.
 func (a *Answers) SupportsName(name string, server netip.AddrPort, now time.Time) bool {
 	name = normalizeName(name)
+	// A later answer may have taken the address's slot in the tables of origins.
+	if a.hasGiven(name, server.Addr(), now) {
+		return true
+	}
 	if a.findOrigin(server.Addr(), now) != originUnknown {
 		return name != "" && !a.contradictsName(name, server.Addr(), now)
 	}
@@ -187,7 +190,15 @@ func (a *Answers) ConfirmsName(name string, address netip.Addr, now time.Time) b
 	domain := registeredDomain(name)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	return isRentedName(name, domain) || a.lastByDomain != nil && isRecent(a.lastByDomain[findDomainSlot(domain, address)], now)
+	return isRentedName(name, domain) || a.ofDomains.mayContain(hashDomainAddress(domain, address), now)
+}
+
+// hasGiven reports whether DNS has certainly given an address for the domain of a name.
+func (a *Answers) hasGiven(name string, address netip.Addr, now time.Time) bool {
+	domain := registeredDomain(name)
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return a.ofDomains.contains(hashDomainAddress(domain, address), now)
 }
 
 // contradictsName reports whether DNS has given only other addresses for the domain of a name.
@@ -198,8 +209,8 @@ func (a *Answers) contradictsName(name string, address netip.Addr, now time.Time
 	domain := registeredDomain(name)
 	a.mu.Lock()
 	defer a.mu.Unlock()
-	isResolved := isRecent(a.lastByDomain[findDomainSlot(domain, netip.Addr{})], now)
-	return isResolved && !isRecent(a.lastByDomain[findDomainSlot(domain, address)], now)
+	isResolved := a.ofDomains.contains(hashDomainAddress(domain, netip.Addr{}), now)
+	return isResolved && !a.ofDomains.mayContain(hashDomainAddress(domain, address), now)
 }
 
 // hasSeenAllAnswers reports whether the sensor has seen DNS for as long as programs keep an address.
