@@ -139,11 +139,11 @@ func (o *office) attackDomain(name string, n int) {
 		o.every(slow/50, 6, func(i int) {
 			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, "wrong_password", event.UserName, person(i))
 		})
-	case "kerberos-sprayed", "kerberos-slow-spray":
-		results := []string{"unknown_user", "wrong_password", "unknown_user", "unknown_user", "wrong_password", "success"}
-		o.every(slow/50, len(results), func(i int) {
-			o.add("krb5", me, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, results[i], event.UserName, person(i))
-		})
+	case "kerberos-sprayed":
+		o.sprayKerberos(me, slow/50)
+	case "kerberos-slow-spray":
+		// The quick sprays have raised this scenario too, so it is quiet about their hosts.
+		o.sprayKerberos(desk(tries+n), slow/4)
 	case "account-modification":
 		o.add("dcerpc", me, controller, 49667, event.RPCOperation, "samr.SamrSetInformationUser2", event.DCERPCReqStubDataSize, 59)
 	case "replication-new-source":
@@ -173,4 +173,12 @@ func (o *office) attackDomain(name string, n int) {
 	case "service-ticket-sweep":
 		o.every(slow/50, 20, func(i int) { o.askForTicket(me, "KRB_TGS_REQ", "", fmt.Sprint("MSSQLSvc/db", i)) })
 	}
+}
+
+// sprayKerberos tries six accounts with a pause of some seconds, and guesses the last one's password.
+func (o *office) sprayKerberos(from string, pause float64) {
+	results := []string{"unknown_user", "wrong_password", "unknown_user", "unknown_user", "wrong_password", "success"}
+	o.every(pause, len(results), func(i int) {
+		o.add("krb5", from, controller, 88, event.NetworkProtocol, "krb5", event.LoginResult, results[i], event.UserName, person(i))
+	})
 }

@@ -75,6 +75,10 @@ func (o *office) attackByTunnel(name string, n int) {
 	if name == "remote-driven-inside" || name == "web-tunnel" {
 		server = desk(100 + n)
 	}
+	if name == "remote-driven-unfamiliar" {
+		o.resolve(desk(n), "relay.example.org", server)
+		o.wait(1)
+	}
 	t := &tunnelTraffic{
 		capture: packettest.NewCapture(), office: o,
 		client: netip.MustParseAddrPort(desk(n) + ":50000"), server: netip.MustParseAddrPort(server + ":7000"),
@@ -92,6 +96,12 @@ func (o *office) attackByTunnel(name string, n int) {
 		o.wait(1)
 		o.every(float64(int(1)<<n)*4, 5, func(i int) { o.flow(desk(n), desk(200+i), 3389, 9000) })
 	}
+}
+
+func (t *tunnelTraffic) openWebSocket(host string) {
+	const upgrade = "Upgrade: websocket\r\nConnection: Upgrade\r\n\r\n"
+	t.up("GET / HTTP/1.1\r\nHost: " + host + "\r\n" + upgrade)
+	t.down("HTTP/1.1 101 Switching Protocols\r\n" + upgrade)
 }
 
 func (t *tunnelTraffic) write(name string, n int) {
@@ -131,10 +141,12 @@ func (t *tunnelTraffic) write(name string, n int) {
 			t.down("ls\n")
 			t.up("index.php\n")
 		}
-	case "remote-driven-named", "remote-driven-unfamiliar":
-		const upgrade = "Upgrade: websocket\r\nConnection: Upgrade\r\n\r\n"
-		t.up("GET / HTTP/1.1\r\nHost: relay.example.org\r\n" + upgrade)
-		t.down("HTTP/1.1 101 Switching Protocols\r\n" + upgrade)
+	case "remote-driven-named":
+		t.openWebSocket("relay.example.org")
+		t.runCommands(n)
+	case "remote-driven-unfamiliar":
+		// The client borrows the name of a known service. At a site with a history, its own would raise remote-driven.
+		t.openWebSocket("a.dingtalk.com")
 		t.runCommands(n)
 	case "remote-driven", "remote-driven-inside":
 		t.runCommands(n)
