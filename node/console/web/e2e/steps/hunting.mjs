@@ -61,6 +61,7 @@ export default async function ({ step, person, demo, open, call, until, check, s
     await page.getByRole('region', { name: '最少运行的程序' }).getByText(rareProgram).waitFor()
     await page.locator('.dashboard-panel[aria-busy=true]').last().waitFor({ state: 'detached' })
     assert.deepEqual(await page.locator('.dashboard-panel .trouble').allInnerTexts(), [])
+    assert.equal(await page.locator('.query-warning', { hasText: 'observer.hostname' }).count(), 0)
     await shot(page, 'hunt-host')
     await check(page, "a host's activity")
   }

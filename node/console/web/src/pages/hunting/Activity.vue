@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { listActivityCharts } from './activity'
+import { dropHostFieldWarning, listActivityCharts } from './activity'
 import { resolveWindow } from './charts'
 import DashboardPanel from './DashboardPanel.vue'
 import TimeRangeMenu from '../search/TimeRangeMenu.vue'
@@ -35,6 +35,7 @@ const crumbs = computed(() => [{ text: t('rail.search'), to: '/search' }, { text
         :key="id"
         :panel="{ title: t(`activity.chart.${id}`), chart }"
         :period
+        :filter-warnings="subject === 'host' ? dropHostFieldWarning : undefined"
         first
         last
       />

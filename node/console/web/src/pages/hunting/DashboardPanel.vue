@@ -4,23 +4,30 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { linkToSearch, runChart, titleOfPanel, type ChartWindow, type Panel } from './charts'
 import ChartView from './ChartView.vue'
+import type { Schemas } from '../../api/client'
 import { useLoad } from '../../load'
 import DropdownMenu from '../../parts/DropdownMenu.vue'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 
 /** One chart on a dashboard, with the menu that changes it. */
-const { panel, period } = defineProps<{
+const { panel, period, filterWarnings } = defineProps<{
   panel: Panel
   period: ChartWindow
+  filterWarnings?: (warnings: Schemas['QueryWarning'][]) => Schemas['QueryWarning'][]
   editable?: boolean
   first: boolean
   last: boolean
 }>()
 const emit = defineEmits<{ rename: []; move: [by: number]; remove: [] }>()
 const { t } = useI18n()
-const { data, error, busy, reload } = useLoad((o) => runChart(panel.chart, period, o), {
-  watch: () => [panel.chart, period],
-})
+const { data, error, busy, reload } = useLoad(
+  async (o) => {
+    const result = await runChart(panel.chart, period, o)
+    if (filterWarnings) result.answer.warnings = filterWarnings(result.answer.warnings ?? [])
+    return result
+  },
+  { watch: () => [panel.chart, period] },
+)
 const title = computed(() => titleOfPanel(panel))
 const searchLink = computed(() => {
   const { expr, store } = panel.chart

@@ -1,4 +1,10 @@
 import type { Chart } from './charts'
+import type { Schemas } from '../../api/client'
+
+type Warning = Schemas['QueryWarning']
+
+/** A log names its host in one of these. */
+const hostFields = ['host.name', 'observer.hostname']
 
 const escapeRegExp = (text: string) => text.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&')
 const matches = (field: string, pattern: string) => `${field}:~${JSON.stringify(`(?i)${pattern}`)}`
@@ -8,10 +14,16 @@ export function buildActivityFilter(subject: 'host' | 'account', name: string): 
   const pattern = escapeRegExp(name)
   const conditions =
     subject === 'host'
-      ? ['host.name', 'observer.hostname'].map((field) => matches(field, `^${pattern}(\\.|$)`))
+      ? hostFields.map((field) => matches(field, `^${pattern}(\\.|$)`))
       : [matches('user.name', `(^|\\\\)${pattern}(@|$)`)]
   // The word lets the store skip blocks, which a regular expression cannot.
   return `i(${JSON.stringify(name)}) (${conditions.join(' or ')})`
+}
+
+/** Drops the warning that the logs lack a field for the host, as long as they have the other one. */
+export function dropHostFieldWarning(warnings: Warning[]): Warning[] {
+  const missing = warnings.filter((w) => w.code === 'unknown_field' && hostFields.includes(w.term))
+  return missing.length === hostFields.length ? warnings : warnings.filter((w) => !missing.includes(w))
 }
 
 /** Lists the charts of the page for a host or an account. Each `id` is also the key of its title. */
