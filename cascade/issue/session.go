@@ -26,9 +26,9 @@ type session struct {
 	wake    chan struct{}          // signals that results is not empty
 }
 
-// session opens a stream, performs the handshake and runs until an error occurs. The handshakeDone result reports
-// whether the handshake succeeded.
-func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
+// session opens a stream, performs the handshake and runs until an error occurs. It has worked if it has
+// committed a document or ended normally.
+func (c *Client) session(ctx context.Context) (worked bool, err error) {
 	conn, err := c.cfg.Open(ctx)
 	if err != nil {
 		return false, fmt.Errorf("opening issue stream: %w", err)
@@ -51,6 +51,7 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 		return false, err
 	}
 	c.cfg.Rejections.reset()
+	committedBefore := c.stats.documents.Load()
 	wg := task.Group{Stop: cancel}
 	var reportErr, resultsErr, fetchErr error
 	wg.Go(func() {
@@ -81,7 +82,8 @@ func (c *Client) session(ctx context.Context) (handshakeDone bool, err error) {
 			err = other
 		}
 	}
-	return true, err
+	// A site that cannot commit, as with a full disk, gets the same document in each session and must back off.
+	return wire.Ended(err) || c.stats.documents.Load() > committedBefore, err
 }
 
 // write sends a frame. Writers queue on a channel, because waiting for the connection's mutex stops a simulated clock.
