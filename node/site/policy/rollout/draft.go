@@ -142,7 +142,7 @@ func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (droppe
 
 // baseFor returns the base version for a new version with the terms t. A new version may have to wait at a site: for
 // the site's turn in a gradual roll-out, for its start time, or for its dependencies. The base is the version that
-// stays in force meanwhile. It is the newest version whose roll-out has finished and whose start time has come. baseFor
+// stays in force meanwhile. It is the newest version that has reached all sites and whose start time has come. baseFor
 // returns 0 if the terms involve no waiting, or if there is no such version.
 func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	if t.Rollout == nil && t.NotBefore <= now.UnixNano() && len(t.Needs) == 0 {
@@ -150,12 +150,25 @@ func baseFor(t *wire.Terms, history *issue.DocumentInfo, now time.Time) uint64 {
 	}
 	for _, v := range history.Versions { // newest first
 		h := v.GetHeader()
-		rolledOut := !issue.Unfinished(h, history.Progress)
-		if rolledOut && issue.TermsOf(h).NotBefore <= now.UnixNano() {
+		if hasReachedAllSites(h, history) && issue.TermsOf(h).NotBefore <= now.UnixNano() {
 			return h.GetVersion()
 		}
 	}
 	return 0
+}
+
+// hasReachedAllSites reports whether a version's roll-out has opened its last wave without being paused there. That wave
+// need not have passed: its sites run the version, and would otherwise lose it while they wait for the next one.
+func hasReachedAllSites(version *wire.Document, history *issue.DocumentInfo) bool {
+	if !issue.Unfinished(version, history.Progress) {
+		return true
+	}
+	newest := history.Newest()
+	if version.GetVersion() != newest.GetVersion() {
+		return version.GetVersion() == issue.TermsOf(newest).Base
+	}
+	progress := history.Current()
+	return !progress.Paused && len(progress.Passed)+1 >= len(issue.TermsOf(newest).Rollout.Waves)
 }
 
 // buildTerms validates the requested terms and converts them to their signed form. labels maps each label to the sites

@@ -25,7 +25,7 @@ func (svc *Service) findFallback(ctx context.Context, draft issue.Draft) (uint64
 	if newest == nil || terms.Withdrawn || isExpired(newest) || !isRefused(draft.Body) {
 		return 0, nil
 	}
-	if issue.Unfinished(newest, history.Progress) || terms.NotBefore > time.Now().UnixNano() {
+	if !hasReachedAllSites(newest, history) || terms.NotBefore > time.Now().UnixNano() {
 		return terms.Base, nil
 	}
 	// The node may not have applied the newest version yet, so the version in force does not decide alone.
