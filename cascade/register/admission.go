@@ -28,12 +28,18 @@ func (s *Server) buildClaim(peer identity.Peer, req *wire.EnrolRequest) (*wire.C
 	if err != nil {
 		return nil, certRequest, wire.Refuse(wire.CodeMalformed, "enrol.request: %w", err)
 	}
+	topo := s.cfg.Tree.Document()
 	switch {
 	case peer.Key == nil:
 		return nil, certRequest, wire.Refuse(wire.CodeForbidden, "the channel proved no key")
+	// The applicant retries after CodeBusy.
+	case req.Purpose == wire.PurposeSite && s.awaitsReleaseByParent(topo, certRequest.Site):
+		return nil, certRequest, wire.Refuse(wire.CodeBusy,
+			"%s is still on record below %s: have it revoked there, or move it (fengsui topology move)",
+			certRequest.Site, topo.Place(certRequest.Site).Parent)
 	// A site's request must name no node, and the topology must allow this site to be the applicant's parent.
 	case req.Purpose == wire.PurposeSite &&
-		(certRequest.Node != "" || s.cfg.Tree.Document().RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
+		(certRequest.Node != "" || topo.RoleOf(s.cfg.Site, certRequest.Site) != topology.Parent):
 		return nil, certRequest, wire.Refuse(wire.CodeOutOfScope, "%s/%s cannot be a child site of %s",
 			certRequest.Site, certRequest.Node,
 			s.cfg.Site)

@@ -277,6 +277,7 @@ func (s *Server) checkInvitable(site identity.Site) error {
 	topo := s.cfg.Tree.Document()
 	// Place returns a site's entry in the topology document. Its Parent is empty if the document assigns none.
 	switch parent := topo.Place(site).Parent; {
+	case s.awaitsReleaseByParent(topo, site): // The enrolment itself waits for the release.
 	case parent != "" && parent != s.cfg.Site:
 		return wire.Refuse(wire.CodeOutOfScope, "%s belongs below %s, by the word of %s", site, parent, topo.Top)
 	case topo.RoleOf(s.cfg.Site, site) != topology.Parent:
@@ -295,6 +296,13 @@ func (s *Server) checkInvitable(site identity.Site) error {
 		}
 	}
 	return err
+}
+
+// awaitsReleaseByParent reports whether only a default direct route ties a site to a parent below this site. That is no
+// order about its place: the route ends some seconds after the parent has revoked the site, which may then enrol here.
+func (s *Server) awaitsReleaseByParent(topo *topology.Document, site identity.Site) bool {
+	place := topo.Place(site)
+	return place.Parent != "" && !place.IsOrdered() && s.cfg.Site == topo.Top && place.Parent != topo.Top
 }
 
 // Withdraw cancels an invite.

@@ -100,6 +100,25 @@ func TestARevokedCountyLosesItsDirectRouteAndMayEnrolElsewhere(t *testing.T) {
 	})
 }
 
+func TestADirectRouteDoesNotHoldBackAnInvitation(t *testing.T) {
+	bubble(t, func(s *sim) {
+		d := newDelta(s)
+		d.province.awaitDirectRoute("440106")
+		_, err := d.province.node.tree.Invite(s.t.Context(), api.InviteRequest{Purpose: "site", Site: "440106"})
+		d.refused(err, "is at work below 440100")
+
+		d.county.off()
+		s.pass(15 * time.Second)
+		token := d.province.joinToken("440106")
+		s.machine("440106", "n2").joinWants(token, "still on record below 440100")
+
+		sure(d.home.node.tree.Decide(s.t.Context(), "440106", "revoked", "it goes to the province"))
+		d.county.joinWants(token, "")
+		d.county.on()
+		d.delivers(d.province)
+	})
+}
+
 func TestARestoredProvinceGrantsDirectRoutesAgain(t *testing.T) {
 	bubble(t, func(s *sim) {
 		province, key := s.root("440000")
