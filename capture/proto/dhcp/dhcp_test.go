@@ -96,12 +96,14 @@ func TestRecognise(t *testing.T) {
 func FuzzParser(f *testing.F) {
 	f.Add(message(ack + "\xff"))
 	f.Add(message("\x34\x01\x03"))
+	f.Add([]byte(message6("\x07", "\x00\x00\x00\x01")))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		d := prototest.New(New(true))
 		d.Feed(flow.ToServer, b)
 		d.JSON()
 		for _, tx := range d.Live.List {
-			if x := tx.(*Transaction); len(x.Options) > optionsMax {
+			// A message of DHCPv6 has a type of its own, which keeps no options.
+			if x, ok := tx.(*Transaction); ok && len(x.Options) > optionsMax {
 				t.Fatal(len(x.Options))
 			}
 		}
