@@ -149,10 +149,11 @@ func checkLimits(tokens token.Tokens) *Error {
 }
 
 // keyStart returns the index of the first token of the key before a colon, including the key's tag and anchor. It goes
-// back within the line until it meets a dash, a bracket or other structural punctuation.
+// back within the key's line until it meets a dash, a bracket or other structural punctuation. The library also accepts
+// a key on an earlier line than its colon.
 func keyStart(tokens token.Tokens, colon int) int {
 	i := colon
-	for i > 0 && tokens[i-1].Position.Line == tokens[colon].Position.Line &&
+	for i > 0 && tokens[i-1].Position.Line == tokens[colon-1].Position.Line &&
 		tokens[i-1].Indicator != token.BlockStructureIndicator &&
 		tokens[i-1].Indicator != token.FlowCollectionIndicator {
 		i--

@@ -17,6 +17,8 @@ func TestBounds(t *testing.T) {
 		many("- "):                             "nested deeper",
 		many("? "):                             "nested deeper",
 		many("- !t\n"):                         "has no value",
+		many("a\n:\n-\n"):                      "has no value",
+		many("- ? a\n  : b\n"):                 "",
 		many("a: &x\nb: 1\n"):                  "has no value",
 		many("k") + ": [1, 2]":                 "longer than",
 		many("a:\n- 1\n"):                      "more than 4096 keys",
@@ -47,6 +49,7 @@ func (l *longest) Visit(n ast.Node) ast.Visitor {
 func FuzzParse(f *testing.F) {
 	for _, s := range []string{
 		"- ", "a:\n", "- a:\n", "-\na:\n", "a: !t\n", "- &x\n", "? a\n: ", "a:\n- b\n", "- [a]\n", "a\n:\n",
+		"a\n:\n-\n",
 	} {
 		f.Add(s)
 	}
