@@ -106,6 +106,8 @@ func FuzzSplitDetector(f *testing.F) {
 	f.Add("web?url=/bi/a%26b/*&parameter=sql，cookie:x")
 	f.Add(`sigma?program=C:\A b\c.exe&parent=/opt/*&account=Li@corp.example`)
 	f.Add(`sigma?account=10.0.0.5\root`)
+	f.Add(`sigma?account=Li @corp`)
+	f.Add(`sigma?program="/opt/job "&url="/a "`)
 	f.Fuzz(func(t *testing.T, text string) {
 		detector, want, err := SplitDetector(text)
 		if err != nil {

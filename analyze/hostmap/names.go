@@ -104,6 +104,7 @@ func Account(name, domain, host string) string {
 	} else if at := strings.LastIndexByte(name, '@'); at > 0 {
 		name, domain = name[:at], name[at+1:]
 	}
+	name = strings.TrimSpace(name)
 	if name == "" || name == "-" || len(name) > maxAccountBytes || !isPrintable(name) {
 		return ""
 	}

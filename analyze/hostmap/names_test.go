@@ -23,6 +23,7 @@ func TestHostName(t *testing.T) {
 func TestAccount(t *testing.T) {
 	for _, c := range []struct{ name, domain, host, want string }{
 		{`CORP\Li`, "", "pc1", `corp\li`},
+		{"li @corp", "", "pc1", `corp\li`},
 		{"li@corp.example", "OTHER", "pc1", `corp\li`},
 		{`corp.example\li`, "", "", `corp\li`},
 		{"Li", "CORP.EXAMPLE", "pc1", `corp\li`},
