@@ -34,6 +34,12 @@ const (
 	kindTimeout = 3 * time.Second
 	// closeCodeTimeout is how long a failed handshake waits for the peer's close code, which gives the reason.
 	closeCodeTimeout = 250 * time.Millisecond
+	// pauseMin is how long the process must stand still for that to count as a pause. Its peers have given up by then.
+	pauseMin           = time.Minute
+	pauseCheckInterval = 10 * time.Second
+	// pauseDrainTime is how long packets are dropped after a pause. QUIC ends its old connections meanwhile, and a new
+	// dial still succeeds within quicHandshakeIdleTimeout.
+	pauseDrainTime = 500 * time.Millisecond
 
 	// handshakesMax limits concurrent unauthenticated connections. It applies separately to unknown addresses and to
 	// addresses from which a node connected within knownAddrTTL.

@@ -74,7 +74,7 @@ func (t *Transport) openTCP() {
 		return
 	}
 	c := &tcpCarrier{
-		socket:  newTunnelSocket(t.socket.LocalAddr()),
+		socket:  newTunnelSocket(t.socket.LocalAddr(), t.pauses),
 		history: cfg.History, retryUDP: cfg.RetryUDP, shortLived: cfg.ShortLived,
 	}
 	if c.history == nil {

@@ -27,6 +27,7 @@ type Transport struct {
 	instance        [instanceBytes]byte // random ID, by which peers recognize that this node has restarted
 
 	socket     net.PacketConn // closed by Close, unless it is cfg.PacketConn
+	pauses     *pauseDetector // nil if the socket is cfg.PacketConn
 	quic       carrierEndpoint
 	tcp        *tcpCarrier // nil if the transport uses UDP only
 	serverTLS  *tls.Config
@@ -102,10 +103,12 @@ func Open(cfg Config) (*Transport, error) {
 		if err != nil {
 			return nil, fmt.Errorf("link listen address %q: %w", cfg.Listen, err)
 		}
-		t.socket, err = net.ListenUDP("udp", addr)
+		conn, err := net.ListenUDP("udp", addr)
 		if err != nil {
 			return nil, fmt.Errorf("link bind %s (is another node using the port?): %w", cfg.Listen, err)
 		}
+		t.pauses = newPauseDetector()
+		t.socket = newUDPSocket(conn, t.pauses)
 	}
 	t.advertise = cfg.Advertise
 	if t.advertise == "" {
@@ -124,6 +127,9 @@ func Open(cfg Config) (*Transport, error) {
 	t.quic = quicEndpoint{endpoint, carrierConfig()}
 	t.registry.init(t.selfFingerprint)
 	t.ctx, t.cancel = context.WithCancelCause(context.Background())
+	if t.pauses != nil {
+		t.wg.Go(func() { t.pauses.run(t.ctx) })
+	}
 	t.openTCP()
 	return t, nil
 }

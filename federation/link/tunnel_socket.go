@@ -24,13 +24,19 @@ func newTunnelPacket(from *tunnel) *tunnelPacket {
 // tunnelSocket presents all tunnels of a transport to QUIC as one net.PacketConn. The addresses are the tunnels.
 type tunnelSocket struct {
 	local     net.Addr
+	pauses    *pauseDetector
 	arrived   chan *tunnelPacket
 	closed    chan struct{}
 	closeOnce sync.Once
 }
 
-func newTunnelSocket(local net.Addr) *tunnelSocket {
-	return &tunnelSocket{local: local, arrived: make(chan *tunnelPacket, tunnelArrivalsMax), closed: make(chan struct{})}
+func newTunnelSocket(local net.Addr, pauses *pauseDetector) *tunnelSocket {
+	return &tunnelSocket{
+		local:   local,
+		pauses:  pauses,
+		arrived: make(chan *tunnelPacket, tunnelArrivalsMax),
+		closed:  make(chan struct{}),
+	}
 }
 
 // deliver passes a packet to QUIC. It blocks while QUIC is behind, so that TCP slows the sender down.
@@ -41,8 +47,17 @@ func (s *tunnelSocket) deliver(p *tunnelPacket) {
 	}
 }
 
-// ReadFrom implements net.PacketConn.
+// ReadFrom implements net.PacketConn. It drops the packets that have waited through a pause.
 func (s *tunnelSocket) ReadFrom(b []byte) (int, net.Addr, error) {
+	for {
+		n, from, err := s.readPacket(b)
+		if err != nil || !s.pauses.checkForPause() {
+			return n, from, err
+		}
+	}
+}
+
+func (s *tunnelSocket) readPacket(b []byte) (int, net.Addr, error) {
 	select {
 	case p := <-s.arrived:
 		n := copy(b, p.buffer[:p.length])
