@@ -81,6 +81,41 @@ func TestTotalsOutliveTheirAlertsAndTakeLateOnes(t *testing.T) {
 	checkSums(t, "after expiry and late alerts", s, sums{alerts: 30, groups: 13, attacks: 13})
 }
 
+// countAttacks opens a view, and counts the attacks of one day in it.
+func countAttacks(t *testing.T, s *dailytest.Site, day time.Time) (count int) {
+	t.Helper()
+	view, err := s.OpenView(t.Context(), day)
+	if err == nil {
+		selection := daily.Selection{From: day, Until: (daily.DayOf(day) + 1).Start(), Covers: func(identity.Site) bool { return true }}
+		err = view.EachAttack(t.Context(), selection, func(daily.SiteDay, *daily.Attack) { count++ })
+	}
+	if err != nil {
+		t.Error(err)
+	}
+	return count
+}
+
+func TestADayKeepsItsAttacksWhileItIsStored(t *testing.T) {
+	for range 50 {
+		s := dailytest.New(t, city)
+		s.StoreAll()
+		raiseScans(s, 1, 1)
+		s.Begin(t.Context())
+		stored := make(chan error, 1)
+		go func() {
+			_, err := s.Update(t.Context())
+			stored <- err
+		}()
+		got := 1
+		for got == 1 && len(stored) == 0 {
+			got = countAttacks(t, s, findNoon(1))
+		}
+		if err := <-stored; err != nil || got != 1 {
+			t.Fatalf("got %d attacks and the error %v, want 1 attack", got, err)
+		}
+	}
+}
+
 func TestThePastIsFilledFromTheNewestDay(t *testing.T) {
 	s := dailytest.New(t, city, useSmallPortions)
 	for daysAgo := 10; daysAgo >= 1; daysAgo-- {

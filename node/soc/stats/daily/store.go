@@ -71,21 +71,51 @@ func listKeys(value string, key SiteDay, first *chunk) []string {
 
 // readValue returns nil if a value is absent, or if this node has only some of its chunks.
 func (s *store) readValue(value string, key SiteDay) ([]byte, error) {
-	first, _, err := s.chunks.Get(s.site, formatKey(value, key, 0))
-	if err != nil || first.More == 0 {
-		return first.Data, err
+	data, err := s.readValues(key, value)
+	return data[value], err
+}
+
+// readValues is readValue for several values of a day. They come from one transaction, so no save falls between them.
+func (s *store) readValues(key SiteDay, values ...string) (map[string][]byte, error) {
+	var keys []string
+	var chunks map[string]chunk
+	// The first chunks name the others. All are read again until they name no further ones.
+	for {
+		var wanted []string
+		for _, value := range values {
+			first := chunks[formatKey(value, key, 0)]
+			wanted = append(wanted, listKeys(value, key, &first)...)
+		}
+		if slices.Equal(wanted, keys) {
+			break
+		}
+		keys = wanted
+		var err error
+		chunks, err = s.chunks.GetAll(s.site, keys)
+		if err != nil {
+			return nil, err
+		}
 	}
-	// The first chunk is read again, so that all come from one transaction.
-	keys := listKeys(value, key, &first)
-	chunks, err := s.chunks.GetAll(s.site, keys)
+	data := map[string][]byte{}
+	for _, value := range values {
+		data[value] = joinChunks(chunks, value, key)
+	}
+	return data, nil
+}
+
+func joinChunks(chunks map[string]chunk, value string, key SiteDay) []byte {
+	first := chunks[formatKey(value, key, 0)]
+	if first.More == 0 {
+		return first.Data
+	}
 	var data []byte
-	for _, k := range keys {
+	for _, k := range listKeys(value, key, &first) {
 		data = append(data, chunks[k].Data...)
 	}
-	if crc32.ChecksumIEEE(data) != chunks[keys[0]].Checksum {
-		return nil, err
+	if crc32.ChecksumIEEE(data) != first.Checksum {
+		return nil
 	}
-	return data, err
+	return data
 }
 
 func addChunks(chunks map[string]chunk, value string, key SiteDay, data []byte) {
@@ -102,24 +132,23 @@ func addChunks(chunks map[string]chunk, value string, key SiteDay, data []byte) 
 
 // loadTally returns a stored day, or an empty one.
 func (s *store) loadTally(key SiteDay) (*tally, error) {
-	groups, err := s.readValue(groupsValue, key)
+	data, err := s.readValues(key, totalsValue, attacksValue, groupsValue)
 	if err != nil {
 		return nil, err
 	}
-	attacks, err := s.readValue(attacksValue, key)
-	if err != nil {
-		return nil, err
-	}
+	attacks, groups := data[attacksValue], data[groupsValue]
 	t := &tally{SiteDay: key, storedBytes: listBytes{Attacks: measureStored(attacks), Groups: measureStored(groups)}}
 	if groups != nil {
 		t.base, t.groups, err = decodeGroups(groups)
 		return t, err
 	}
-	totals, err := s.loadTotals(key)
-	if totals == nil {
-		return t, err
+	if data[totalsValue] == nil {
+		return t, nil
 	}
-	t.base = *totals
+	t.base, err = decodeTotals(data[totalsValue])
+	if err != nil {
+		return nil, err
+	}
 	return t, decodeAttacks(attacks, func(a *Attack) { t.baseAttacks = append(t.baseAttacks, *a) })
 }
 
