@@ -21,7 +21,7 @@ const neutral = [
   /(?<![a-z])\/\S+/, // a path
   /\b[\w.-]*\d[\w.-]*\b/,
   /\S+(?= 不?在 dm-crypt)/, // this machine's disk
-  /(?<=(?:漏洞|批次|编号|指令|授权|记录|风险) )(?:[a-z]{16}|[a-z]{12})\b/, // the number of a record
+  /(?<=(?:漏洞|批次|编号|指令|授权|记录|风险|扫描|蜜罐报告|仪表盘|放行) )(?:[a-z]{16}|[a-z]{12})\b/, // the number of a record
 ]
 const anyNeutral = new RegExp(neutral.map((r) => r.source).join('|'), 'g')
 const sentence = /[A-Za-z]+(?:[ ,'’]+[a-z]+){2,}/
