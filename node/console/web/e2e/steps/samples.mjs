@@ -23,8 +23,27 @@ function routes() {
 
 export default async function ({ step, visitor, open, call, until, shot, check, examine, demo, clear }) {
   await step('English, identifiers and old words are told from names and addresses', async () => {
-    const wrong = ['操作失败：the session was idle for too long', 'check-policy', 'fairly_large', 'data.threat', 'success', 'host:vm', '已下令阻断', '没答', '扫描 queued']
-    const right = ['反弹 Shell（root）', 'CVE-2021-44228', '访问 https://www.example.gov.cn/a_b', '440106/n1', 'Apache Log4j', '12 ms', '命令行', '扫描 ahtqwkitfmhh']
+    const wrong = [
+      '操作失败：the session was idle for too long',
+      'check-policy',
+      'fairly_large',
+      'data.threat',
+      'success',
+      'host:vm',
+      '已下令阻断',
+      '没答',
+      '扫描 queued',
+    ]
+    const right = [
+      '反弹 Shell（root）',
+      'CVE-2021-44228',
+      '访问 https://www.example.gov.cn/a_b',
+      '440106/n1',
+      'Apache Log4j',
+      '12 ms',
+      '命令行',
+      '扫描 ahtqwkitfmhh',
+    ]
     assert.deepEqual([wrong.filter((text) => !faultOf(text)), right.filter(faultOf)], [[], []])
   })
 
