@@ -90,9 +90,18 @@ func SignedBy(d *wire.Document, trust Verifier, now time.Time) (identity.Peer, e
 	return peer, nil
 }
 
-// verifyHeader authenticates a document received from the parent. It checks that the chain reaches a trusted root, that
-// its leaf is the issuer's authority certificate, that the issuer is above this site, and that the signature is valid.
+// verifyHeader authenticates a document received from the parent, by its own signature or by that of its endorser.
 func verifyHeader(d *wire.Document, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
+	err := verifySigner(d, site, tree, trust, now)
+	if err != nil && endorses(d.GetEndorser(), d) {
+		return verifySigner(d.GetEndorser(), site, tree, trust, now)
+	}
+	return err
+}
+
+// verifySigner checks that the chain reaches a trusted root, that its leaf is the issuer's authority certificate, that
+// the issuer is above this site, and that the signature is valid.
+func verifySigner(d *wire.Document, site identity.Site, tree *topology.Lineage, trust Verifier, now time.Time) error {
 	peer, err := SignedBy(d, trust, now)
 	if err != nil {
 		return err

@@ -28,11 +28,12 @@ type StateFeed struct{ Server *Server }
 func (s *Server) newPartSession(child identity.Site, input []byte) (*serverSession, *memconn.Conn) {
 	conn := memconn.New(input)
 	return &serverSession{
-		Server:        s,
-		conn:          wire.NewSmallConn(conn),
-		peer:          identity.Peer{Site: child},
-		acks:          make(chan uint64, 1),
-		childVersions: map[Key]uint64{},
+		Server:          s,
+		conn:            wire.NewSmallConn(conn),
+		peer:            identity.Peer{Site: child},
+		acks:            make(chan uint64, 1),
+		childVersions:   map[Key]uint64{},
+		unendorsedAfter: map[Key]uint64{},
 	}, conn
 }
 

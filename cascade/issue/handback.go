@@ -51,6 +51,7 @@ func HasSameScope(a, b *wire.Document) bool {
 		terms := TermsOf(d)
 		terms.Rollout = nil
 		terms.Base = 0
+		terms.Endorsed = nil
 		return terms
 	}
 	return slices.Equal(a.GetTargets(), b.GetTargets()) && proto.Equal(finalTerms(a), finalTerms(b))

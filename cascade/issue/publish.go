@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
@@ -146,19 +147,30 @@ func (p *Publisher) sign(d Draft, lostVersion uint64) (*wire.Document, error) {
 			return nil, err
 		}
 	}
-	doc, err := d.Header(p.cfg.Site)
+	var stored []*wire.StoredDocument
+	err = p.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
+		stored, err = versionsOf(b, key)
+		return err
+	})
 	if err != nil {
 		return nil, err
 	}
 	sum := gmcrypto.SM3(d.Body)
-	doc.Version = max(highest, lostVersion) + 1
-	doc.Created = time.Now().UnixNano()
-	doc.BodySize = uint64(len(d.Body))
-	doc.BodyDigest = sum[:]
-	digest := Digest(doc)
+	var doc *wire.Document
 	// Sign again if the site's key changed between Chain and Sign, because the signature must match the chain.
 	for {
-		doc.Chain = p.cfg.Signer.Chain()
+		chain := p.cfg.Signer.Chain()
+		d.Terms = endorseEarlier(d.Terms, stored, chain)
+		doc, err = d.Header(p.cfg.Site)
+		if err != nil {
+			return nil, err
+		}
+		doc.Version = max(highest, lostVersion) + 1
+		doc.Created = time.Now().UnixNano()
+		doc.BodySize = uint64(len(d.Body))
+		doc.BodyDigest = sum[:]
+		doc.Chain = chain
+		digest := Digest(doc)
 		doc.Signature, err = p.cfg.Signer.Sign(Label, digest[:])
 		if err != nil {
 			return nil, fmt.Errorf("signing %s: %w", key, err)
@@ -212,6 +224,7 @@ func (c committer) commit(ctx context.Context, doc *wire.Document, body []byte) 
 	header.Body = nil
 	// Detached only says that a body is transferred separately from its header, so the flag is not stored.
 	header.Detached = false
+	header.Endorser = nil
 	var sealed [][]byte
 	for i := uint32(0); int(i)*wire.DocumentChunkBytes < len(body); i++ {
 		piece := body[int(i)*wire.DocumentChunkBytes:]

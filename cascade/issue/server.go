@@ -98,6 +98,9 @@ type serverSession struct {
 	acks          chan uint64    // log positions of committed reports, for the writer to acknowledge
 	childVersions map[Key]uint64 // versions the child has or was sent; owned by handshake, then by the writer
 	fetchesBlobs  bool           // the child fetches large bodies itself
+	// unendorsedAfter holds the child's version before the first that was sent without endorsements. The child has
+	// rejected all of those if it knew that their key was replaced.
+	unendorsedAfter map[Key]uint64
 
 	seenRevision uint64             // last revision of documentIndex that the writer has processed
 	topologyDoc  *topology.Document // the topology for which seenRevision is valid
@@ -112,11 +115,12 @@ func (s *Server) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) e
 	defer wire.Bind(ctx, conn)()
 	s.stats.sessions.Add(1)
 	ss := &serverSession{
-		Server:        s,
-		conn:          wire.NewSmallConn(conn), // has small buffers, because sessions are many and mostly idle
-		peer:          peer,
-		acks:          make(chan uint64, 1),
-		childVersions: map[Key]uint64{},
+		Server:          s,
+		conn:            wire.NewSmallConn(conn), // has small buffers, because sessions are many and mostly idle
+		peer:            peer,
+		acks:            make(chan uint64, 1),
+		childVersions:   map[Key]uint64{},
+		unendorsedAfter: map[Key]uint64{},
 	}
 	err := ss.handshake(ctx)
 	if err == nil {
@@ -247,7 +251,6 @@ func (ss *serverSession) writeLoop(ctx context.Context) error {
 // A version's terms can delay its effect, for example until a start time or a later wave of a roll-out. The terms then
 // name a base version, which is in force in the meantime. Such earlier versions are sent first.
 func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wire.StoredDocument, _ error) {
-	store := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}
 	for _, d := range changed {
 		header := d.GetHeader()
 		childVersion := ss.childVersions[KeyOf(header)]
@@ -255,7 +258,7 @@ func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wi
 		if header.GetVersion() <= childVersion || !ss.cfg.Tree.Above(toSite(header.GetIssuer()), ss.peer.Site) {
 			continue
 		}
-		versions, err := store.listMissedVersions(header, ss.peer.Site, childVersion)
+		versions, err := ss.listPredecessors(header, childVersion)
 		if err != nil {
 			return nil, err
 		}
@@ -272,6 +275,27 @@ func (ss *serverSession) dueDocuments(changed []*wire.StoredDocument) (due []*wi
 		}
 	}
 	return due, nil
+}
+
+// listPredecessors returns the earlier versions to send before the newest. A version that this session has sent already
+// is sent again when it gets an endorser.
+func (ss *serverSession) listPredecessors(newest *wire.Document, childVersion uint64) ([]*wire.StoredDocument, error) {
+	key := KeyOf(newest)
+	after, hasSent := ss.unendorsedAfter[key]
+	if !hasSent {
+		after = childVersion
+	}
+	if len(TermsOf(newest).Endorsed) == 0 {
+		ss.unendorsedAfter[key] = after
+		after = childVersion
+	} else {
+		delete(ss.unendorsedAfter, key)
+	}
+	versions, err := Store{Ledger: ss.cfg.Ledger, Sealer: ss.cfg.Sealer}.listMissedVersions(newest, ss.peer.Site, after)
+	for i, v := range versions {
+		versions[i] = attachEndorser(v, newest)
+	}
+	return versions, err
 }
 
 // sendDocument sends one document. readBody reads the whole body in a single ledger transaction, because committing a

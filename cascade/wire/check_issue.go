@@ -79,6 +79,10 @@ func (d *Document) Check() error {
 		return malformed("body", "%d bytes in one piece, at most %d", len(d.Body), DocumentChunkBytes)
 	case len(d.Body) > 0 && uint64(len(d.Body)) != d.BodySize:
 		return malformed("body", "%d bytes, announced %d", len(d.Body), d.BodySize)
+	case d.Endorser.GetEndorser() != nil:
+		return malformed("endorser", "has an endorser of its own")
+	case d.Endorser != nil:
+		return d.Endorser.Check()
 	}
 	return nil
 }

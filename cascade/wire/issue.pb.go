@@ -112,6 +112,7 @@ type Document struct {
 	Chain         [][]byte               `protobuf:"bytes,11,rep,name=chain,proto3" json:"chain,omitempty"`                            // DER, issuer's site certificate first
 	Terms         []byte                 `protobuf:"bytes,15,opt,name=terms,proto3" json:"terms,omitempty"`                            // Terms, encoded: signed and passed on as these very bytes
 	Detached      bool                   `protobuf:"varint,16,opt,name=detached,proto3" json:"detached,omitempty"`                     // no chunks follow: the body is a blob
+	Endorser      *Document              `protobuf:"bytes,17,opt,name=endorser,proto3" json:"endorser,omitempty"`                      // the header of a later version whose terms endorse this one; not stored
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -237,6 +238,13 @@ func (x *Document) GetDetached() bool {
 	return false
 }
 
+func (x *Document) GetEndorser() *Document {
+	if x != nil {
+		return x.Endorser
+	}
+	return nil
+}
+
 // Terms say where, when and after what a version is in force. Without any it
 // is in force at all its targets as soon as it arrives.
 type Terms struct {
@@ -252,6 +260,7 @@ type Terms struct {
 	Withdrawn     bool                   `protobuf:"varint,9,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"` // ends the document
 	Base          uint64                 `protobuf:"varint,10,opt,name=base,proto3" json:"base,omitempty"`          // the version in force where this one has to wait
 	Rollout       *Rollout               `protobuf:"bytes,11,opt,name=rollout,proto3" json:"rollout,omitempty"`
+	Endorsed      [][]byte               `protobuf:"bytes,12,rep,name=endorsed,proto3" json:"endorsed,omitempty"` // digests of earlier versions, which stay valid although their key is replaced
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -359,6 +368,13 @@ func (x *Terms) GetBase() uint64 {
 func (x *Terms) GetRollout() *Rollout {
 	if x != nil {
 		return x.Rollout
+	}
+	return nil
+}
+
+func (x *Terms) GetEndorsed() [][]byte {
+	if x != nil {
+		return x.Endorsed
 	}
 	return nil
 }
@@ -1608,7 +1624,7 @@ var File_issue_proto protoreflect.FileDescriptor
 const file_issue_proto_rawDesc = "" +
 	"\n" +
 	"\vissue.proto\x12\x12fengsui.cascade.v1\x1a\n" +
-	"code.proto\"\xe2\x02\n" +
+	"code.proto\"\x9c\x03\n" +
 	"\bDocument\x12\x16\n" +
 	"\x06issuer\x18\x01 \x01(\tR\x06issuer\x12\x12\n" +
 	"\x04kind\x18\x02 \x01(\tR\x04kind\x12\x12\n" +
@@ -1624,7 +1640,8 @@ const file_issue_proto_rawDesc = "" +
 	" \x01(\fR\tsignature\x12\x14\n" +
 	"\x05chain\x18\v \x03(\fR\x05chain\x12\x14\n" +
 	"\x05terms\x18\x0f \x01(\fR\x05terms\x12\x1a\n" +
-	"\bdetached\x18\x10 \x01(\bR\bdetachedJ\x04\b\f\x10\rJ\x04\b\r\x10\x0eJ\x04\b\x0e\x10\x0f\"\xe3\x02\n" +
+	"\bdetached\x18\x10 \x01(\bR\bdetached\x128\n" +
+	"\bendorser\x18\x11 \x01(\v2\x1c.fengsui.cascade.v1.DocumentR\bendorserJ\x04\b\f\x10\rJ\x04\b\r\x10\x0eJ\x04\b\x0e\x10\x0f\"\xff\x02\n" +
 	"\x05Terms\x12\x14\n" +
 	"\x05tiers\x18\x01 \x03(\rR\x05tiers\x12\x14\n" +
 	"\x05sites\x18\x02 \x03(\tR\x05sites\x12\x16\n" +
@@ -1638,7 +1655,8 @@ const file_issue_proto_rawDesc = "" +
 	"\twithdrawn\x18\t \x01(\bR\twithdrawn\x12\x12\n" +
 	"\x04base\x18\n" +
 	" \x01(\x04R\x04base\x125\n" +
-	"\arollout\x18\v \x01(\v2\x1b.fengsui.cascade.v1.RolloutR\arollout\"\x90\x02\n" +
+	"\arollout\x18\v \x01(\v2\x1b.fengsui.cascade.v1.RolloutR\arollout\x12\x1a\n" +
+	"\bendorsed\x18\f \x03(\fR\bendorsed\"\x90\x02\n" +
 	"\aRollout\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\x04R\x02id\x12\x16\n" +
 	"\x06begins\x18\x02 \x01(\x03R\x06begins\x12.\n" +
@@ -1780,33 +1798,34 @@ var file_issue_proto_goTypes = []any{
 	(Code)(0),               // 20: fengsui.cascade.v1.Code
 }
 var file_issue_proto_depIdxs = []int32{
-	10, // 0: fengsui.cascade.v1.Terms.needs:type_name -> fengsui.cascade.v1.DocumentVersion
-	3,  // 1: fengsui.cascade.v1.Terms.rollout:type_name -> fengsui.cascade.v1.Rollout
-	4,  // 2: fengsui.cascade.v1.Rollout.waves:type_name -> fengsui.cascade.v1.Wave
-	18, // 3: fengsui.cascade.v1.Rollout.limits:type_name -> fengsui.cascade.v1.Rollout.LimitsEntry
-	6,  // 4: fengsui.cascade.v1.Progress.readings:type_name -> fengsui.cascade.v1.Reading
-	6,  // 5: fengsui.cascade.v1.Progress.excused:type_name -> fengsui.cascade.v1.Reading
-	11, // 6: fengsui.cascade.v1.IssueUp.hello:type_name -> fengsui.cascade.v1.IssueHello
-	13, // 7: fengsui.cascade.v1.IssueUp.result:type_name -> fengsui.cascade.v1.DocumentResult
-	16, // 8: fengsui.cascade.v1.IssueUp.report:type_name -> fengsui.cascade.v1.StateReport
-	1,  // 9: fengsui.cascade.v1.IssueUp.document:type_name -> fengsui.cascade.v1.Document
-	7,  // 10: fengsui.cascade.v1.IssueUp.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
-	12, // 11: fengsui.cascade.v1.IssueDown.welcome:type_name -> fengsui.cascade.v1.IssueWelcome
-	1,  // 12: fengsui.cascade.v1.IssueDown.document:type_name -> fengsui.cascade.v1.Document
-	7,  // 13: fengsui.cascade.v1.IssueDown.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
-	17, // 14: fengsui.cascade.v1.IssueDown.state_ack:type_name -> fengsui.cascade.v1.StateAck
-	19, // 15: fengsui.cascade.v1.IssueDown.end:type_name -> fengsui.cascade.v1.Status
-	10, // 16: fengsui.cascade.v1.IssueDown.want:type_name -> fengsui.cascade.v1.DocumentVersion
-	10, // 17: fengsui.cascade.v1.IssueHello.have:type_name -> fengsui.cascade.v1.DocumentVersion
-	20, // 18: fengsui.cascade.v1.DocumentResult.code:type_name -> fengsui.cascade.v1.Code
-	0,  // 19: fengsui.cascade.v1.DocumentState.state:type_name -> fengsui.cascade.v1.State
-	15, // 20: fengsui.cascade.v1.DocumentState.usual:type_name -> fengsui.cascade.v1.Usual
-	14, // 21: fengsui.cascade.v1.StateReport.states:type_name -> fengsui.cascade.v1.DocumentState
-	22, // [22:22] is the sub-list for method output_type
-	22, // [22:22] is the sub-list for method input_type
-	22, // [22:22] is the sub-list for extension type_name
-	22, // [22:22] is the sub-list for extension extendee
-	0,  // [0:22] is the sub-list for field type_name
+	1,  // 0: fengsui.cascade.v1.Document.endorser:type_name -> fengsui.cascade.v1.Document
+	10, // 1: fengsui.cascade.v1.Terms.needs:type_name -> fengsui.cascade.v1.DocumentVersion
+	3,  // 2: fengsui.cascade.v1.Terms.rollout:type_name -> fengsui.cascade.v1.Rollout
+	4,  // 3: fengsui.cascade.v1.Rollout.waves:type_name -> fengsui.cascade.v1.Wave
+	18, // 4: fengsui.cascade.v1.Rollout.limits:type_name -> fengsui.cascade.v1.Rollout.LimitsEntry
+	6,  // 5: fengsui.cascade.v1.Progress.readings:type_name -> fengsui.cascade.v1.Reading
+	6,  // 6: fengsui.cascade.v1.Progress.excused:type_name -> fengsui.cascade.v1.Reading
+	11, // 7: fengsui.cascade.v1.IssueUp.hello:type_name -> fengsui.cascade.v1.IssueHello
+	13, // 8: fengsui.cascade.v1.IssueUp.result:type_name -> fengsui.cascade.v1.DocumentResult
+	16, // 9: fengsui.cascade.v1.IssueUp.report:type_name -> fengsui.cascade.v1.StateReport
+	1,  // 10: fengsui.cascade.v1.IssueUp.document:type_name -> fengsui.cascade.v1.Document
+	7,  // 11: fengsui.cascade.v1.IssueUp.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
+	12, // 12: fengsui.cascade.v1.IssueDown.welcome:type_name -> fengsui.cascade.v1.IssueWelcome
+	1,  // 13: fengsui.cascade.v1.IssueDown.document:type_name -> fengsui.cascade.v1.Document
+	7,  // 14: fengsui.cascade.v1.IssueDown.chunk:type_name -> fengsui.cascade.v1.DocumentChunk
+	17, // 15: fengsui.cascade.v1.IssueDown.state_ack:type_name -> fengsui.cascade.v1.StateAck
+	19, // 16: fengsui.cascade.v1.IssueDown.end:type_name -> fengsui.cascade.v1.Status
+	10, // 17: fengsui.cascade.v1.IssueDown.want:type_name -> fengsui.cascade.v1.DocumentVersion
+	10, // 18: fengsui.cascade.v1.IssueHello.have:type_name -> fengsui.cascade.v1.DocumentVersion
+	20, // 19: fengsui.cascade.v1.DocumentResult.code:type_name -> fengsui.cascade.v1.Code
+	0,  // 20: fengsui.cascade.v1.DocumentState.state:type_name -> fengsui.cascade.v1.State
+	15, // 21: fengsui.cascade.v1.DocumentState.usual:type_name -> fengsui.cascade.v1.Usual
+	14, // 22: fengsui.cascade.v1.StateReport.states:type_name -> fengsui.cascade.v1.DocumentState
+	23, // [23:23] is the sub-list for method output_type
+	23, // [23:23] is the sub-list for method input_type
+	23, // [23:23] is the sub-list for extension type_name
+	23, // [23:23] is the sub-list for extension extendee
+	0,  // [0:23] is the sub-list for field type_name
 }
 
 func init() { file_issue_proto_init() }

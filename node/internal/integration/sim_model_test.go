@@ -1,7 +1,6 @@
 package integration
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
@@ -75,21 +74,6 @@ func (s *subject) listFallbacks() []string {
 	return accepted.listOutcomes()
 }
 
-// listFallbacksSince is for a site that may have missed a version until its issuer's key was replaced, and must then
-// reject it. That site runs the value that it was seen to run, or a later one.
-func (s *subject) listFallbacksSince(seen string) []string {
-	values := []string{valueNone}
-	for _, d := range s.decisions {
-		if d.value == valueNone && d.isCertain || d.value != valueNone && d.value == seen {
-			values = nil
-		}
-		if !d.isRefused {
-			values = append(values, d.value)
-		}
-	}
-	return values
-}
-
 func TestTheModelAllowsOnlyWhatMayHaveBeenDecidedLast(t *testing.T) {
 	s := subject{decisions: []*decision{
 		{value: "withdrawn later", isCertain: true},
@@ -103,14 +87,6 @@ func TestTheModelAllowsOnlyWhatMayHaveBeenDecidedLast(t *testing.T) {
 	}
 	if got, want := s.listFallbacks(), []string{"good", "unanswered"}; !slices.Equal(got, want) {
 		t.Errorf("listFallbacks() = %q, want %q", got, want)
-	}
-	for seen, want := range map[string][]string{
-		"good":            {"good", "unanswered"},
-		"withdrawn later": {valueNone, "good", "unanswered"},
-	} {
-		if got := s.listFallbacksSince(seen); !slices.Equal(got, want) {
-			t.Errorf("listFallbacksSince(%q) = %q, want %q", seen, got, want)
-		}
 	}
 }
 
@@ -163,8 +139,7 @@ type subjectAtNode struct {
 type model struct {
 	*sim
 	subjects []*subject
-	running  map[subjectAtNode]string // the rule sets that nodes were last seen to run
-	blocked  map[subjectAtNode]bool   // the blocks that firewalls were seen to hold
+	blocked  map[subjectAtNode]bool // the blocks that firewalls were seen to hold
 }
 
 // observe notes what is in force now. A block that nobody has tried to end must stay, however full the firewall is.
@@ -174,9 +149,7 @@ func (m *model) observe() {
 		for _, s := range m.subjects {
 			at := subjectAtNode{s, n}
 			switch {
-			case s.kind == kindIndicator, !s.appliesAt(n.site()):
-			case s.kind == policy.KindRuleset:
-				m.running[at] = cmp.Or(n.readRunning(s), m.running[at])
+			case s.kind == kindIndicator, s.kind == policy.KindRuleset, !s.appliesAt(n.site()):
 			case slices.Contains(entries, s.name):
 				m.blocked[at] = n.readValue(s) != valueNone
 			case m.blocked[at] && !slices.Contains(s.listOutcomes(), valueNone):
@@ -230,9 +203,6 @@ func (m *model) checkSubject(s *subject) error {
 		}
 		if isRefused {
 			want = s.listFallbacks()
-			if n.site() != s.issuer && m.rollBack.hasReplacedKeyOf(s.issuer) {
-				want = s.listFallbacksSince(m.running[subjectAtNode{s, n}])
-			}
 		}
 		if got := n.readRunning(s); !slices.Contains(want, got) {
 			return fmt.Errorf("%s/%s runs %q as %s, want one of %q", n.cfg.Site, n.cfg.Node, got, s, want)

@@ -81,7 +81,7 @@ func newOfficers(s *sim, did *outcome) *officers {
 		}
 	}
 	return &officers{
-		model:         model{sim: s, running: map[subjectAtNode]string{}, blocked: map[subjectAtNode]bool{}},
+		model:         model{sim: s, blocked: map[subjectAtNode]bool{}},
 		decisionTally: &did.decisionTally,
 		chance:        rand.New(rand.NewPCG(did.Seed, 11)),
 	}

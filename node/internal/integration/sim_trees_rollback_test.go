@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 )
 
@@ -64,11 +63,6 @@ func newRollBack(o *officers, events *countyEvents, did *outcome, target *simNod
 // isGoingBack reports whether n will forget what happens now.
 func (s *sim) isGoingBack(n *simNode) bool {
 	return s.rollBack != nil && s.rollBack.putBack != nil && s.rollBack.target.site() == n.site()
-}
-
-// hasReplacedKeyOf reports whether a site was restored, which gives it a new key.
-func (r *rollBack) hasReplacedKeyOf(site identity.Site) bool {
-	return r.recoveryKey != "" && r.target.site() == site
 }
 
 func (s *sim) trackUnsaved(n *simNode, d unsavedDecision) {
