@@ -9,7 +9,6 @@ import (
 	"slices"
 	"time"
 
-	"go.etcd.io/bbolt"
 	"google.golang.org/protobuf/proto"
 
 	"fengsui/cascade/wire"
@@ -147,11 +146,7 @@ func (p *Publisher) sign(d Draft, lostVersion uint64) (*wire.Document, error) {
 			return nil, err
 		}
 	}
-	var stored []*wire.StoredDocument
-	err = p.cfg.Ledger.View(func(b *bbolt.Bucket) (err error) {
-		stored, err = versionsOf(b, key)
-		return err
-	})
+	stored, err := readVersions(p.cfg.Ledger, key)
 	if err != nil {
 		return nil, err
 	}

@@ -142,3 +142,12 @@ func checkNewest(l *ledger.Handle, key Key, version uint64) error {
 		return err
 	})
 }
+
+// readVersions returns the stored versions of a document, oldest first.
+func readVersions(l *ledger.Handle, key Key) (versions []*wire.StoredDocument, _ error) {
+	err := l.View(func(b *bbolt.Bucket) (err error) {
+		versions, err = versionsOf(b, key)
+		return err
+	})
+	return versions, err
+}
