@@ -3,6 +3,8 @@ package stats
 import (
 	"context"
 
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats/daily"
@@ -69,14 +71,38 @@ func (t *tally) checkEachAttack(ctx context.Context, visit func(daily.SiteDay, *
 		count++
 		visit(key, a)
 	})
+	if err != nil {
+		return err
+	}
 	counts[current] = count
 	for key, facts := range t.days {
-		if counts[key] < facts.attacks {
-			facts.lacksGroups = true
-			t.days[key] = facts
+		if counts[key] >= facts.attacks {
+			continue
 		}
+		// A false positive may have been stored since the totals were read.
+		facts.attacks, err = t.rereadAttackTotal(ctx, key)
+		if err != nil {
+			return err
+		}
+		facts.lacksGroups = facts.lacksGroups || counts[key] < facts.attacks
+		t.days[key] = facts
 	}
-	return err
+	return nil
+}
+
+// rereadAttackTotal returns how many attacks the totals of a day have now. If they are gone, it returns the earlier
+// number.
+func (t *tally) rereadAttackTotal(ctx context.Context, key daily.SiteDay) (int64, error) {
+	selection := daily.Selection{
+		From:   key.Day.Start(),
+		Until:  timeutil.Earlier(t.Until, (key.Day + 1).Start()),
+		Covers: func(site identity.Site) bool { return site == key.Site },
+	}
+	count := t.days[key].attacks
+	err := t.view.EachTotals(ctx, selection, func(_ daily.SiteDay, totals *daily.Totals) {
+		count = totals.CountAttacks()
+	})
+	return count, err
 }
 
 func (t *tally) describeAttacker(a rankedAttacker, hits map[hostKey]int64, samples map[hostKey]victimSample) (Attacker, error) {

@@ -7,10 +7,8 @@ import (
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/testenv"
-	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats/daily"
 	"fengsui/node/soc/stats/daily/dailytest"
-	"fengsui/node/soc/triage"
 )
 
 // BenchmarkMonthOfAProvince counts 30 stored days with as many sites, groups, attackers and victims as make
@@ -39,12 +37,7 @@ func BenchmarkMonthOfAProvince(b *testing.B) {
 		clear(totals.Alerts[d*groupsPerDay:]) // frees their groups
 	}
 	totals.Alerts = nil
-	c.Totals = totals.Service
-	c.Presence = totals.Presence
-	c.EachOpenVulnerability = func(func(identity.Site, string, int)) error { return nil }
-	c.BlockOrders = func() ([]BlockOrder, error) { return nil, nil }
-	c.Locate = func(string) string { return "" }
-	c.IdentifyHosts = func(*triage.Group) (attacker, victim cases.Host, _ error) { return attacker, victim, nil }
+	connectTotals(c, totals)
 	for b.Loop() {
 		got, err := c.Count(b.Context(), nil, period, now)
 		if err != nil {

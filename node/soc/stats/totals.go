@@ -149,9 +149,7 @@ func (t *tally) addAlertsOfUnit(c daily.AlertCount) {
 func (t *tally) addGroupsOfDay(key daily.SiteDay, totals *daily.Totals, rows []Counts) {
 	facts := t.days[key]
 	facts.lacksGroups = totals.HasInexactGroups
-	for _, count := range totals.Kinds {
-		facts.attacks += count
-	}
+	facts.attacks = totals.CountAttacks()
 	t.days[key] = facts
 	// Alert groups carry no unit, so only the whole site has their total.
 	if t.unit != nil || totals.CountGroups() == 0 {

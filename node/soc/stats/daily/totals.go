@@ -56,6 +56,15 @@ type Totals struct {
 // CountGroups returns the groups of all levels.
 func (t *Totals) CountGroups() int64 { return t.Levels[0] + t.Levels[1] + t.Levels[2] + t.Levels[3] }
 
+// CountAttacks returns the groups that are no false positives.
+func (t *Totals) CountAttacks() int64 {
+	var sum int64
+	for _, count := range t.Kinds {
+		sum += count
+	}
+	return sum
+}
+
 // AlertKey holds the values by which alerts are counted.
 type AlertKey struct {
 	Level, Hour    int

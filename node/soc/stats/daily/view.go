@@ -205,7 +205,7 @@ func (v *View) EachTotals(ctx context.Context, s Selection, visit func(SiteDay, 
 	})
 }
 
-// EachAttack visits the attacks that are still kept. A day has all of them if they are as many as its Totals.Kinds.
+// EachAttack visits the attacks that are still kept. A day has all if they are as many as Totals.CountAttacks says.
 // The attacks of one site come together. The Attack is valid only until visit returns.
 func (v *View) EachAttack(ctx context.Context, s Selection, visit func(SiteDay, *Attack)) error {
 	// Reading takes about as long as counting, so it runs ahead in another goroutine.
