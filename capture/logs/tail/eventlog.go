@@ -172,6 +172,11 @@ func (f *follower) readEventLog(log *eventLog, chunksLeft *int) error {
 		}
 	}
 	for ; len(pass.chunks) > 0 && *chunksLeft > 0; *chunksLeft-- {
+		// Skipping goes on, because the next start would take the skipped records for new ones.
+		if f.isStopping() && !log.skipExisting {
+			*chunksLeft = 0
+			break
+		}
 		if err := f.emitChunk(pass, file); err != nil {
 			return err
 		}

@@ -67,7 +67,7 @@ func (w window) ReadAt(p []byte, at int64) (int, error) {
 }
 
 // read emits the new records of one part of the followed file s, and reports whether there are more. It stops after
-// about maxBytesPerPoll, so that the other files get their turn.
+// about maxBytesPerPoll, so that the other files get their turn, or when the input is stopping.
 //
 // lastRead means that the file will not be read again. In that case read continues to the end. It then also emits an
 // unterminated last line, unless the file continues under another name.
@@ -88,7 +88,7 @@ func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bo
 	splitter := logfile.Splitter{Form: part.encoding, First: f.firstLine, Skip: part.Skip}
 	startOffset := part.Offset
 	readOffset := max(part.Offset, part.Lead)
-	for lastRead || part.Offset-startOffset < maxBytesPerPoll {
+	for lastRead || part.Offset-startOffset < maxBytesPerPoll && !f.isStopping() {
 		// Also read up to tailBytes before the read offset, because the mark's checksums are computed from them.
 		start := max(0, readOffset-tailBytes)
 		n, err := r.ReadAt(f.buf, start)

@@ -119,6 +119,8 @@ type follower struct {
 	rules            Rules
 	firstLine        *regexp.Regexp // matches the first line of a multi-line record; may be nil
 	buf              []byte
+	// isStopping ends a poll early, because a backlog in many files can take longer than a node waits for its inputs.
+	isStopping func() bool
 
 	followed  map[string]*followedFile // by ID
 	waiting   map[string]waitingFile   // by ID
@@ -149,6 +151,7 @@ func newFollower(ctx context.Context, in logs.Intake, place Place, rules Rules) 
 		place:            place,
 		rules:            rules,
 		buf:              make([]byte, readBytes),
+		isStopping:       func() bool { return ctx.Err() != nil },
 		followed:         map[string]*followedFile{},
 		waiting:          map[string]waitingFile{},
 		problems:         map[string]problem{},
