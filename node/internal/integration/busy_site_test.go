@@ -127,9 +127,11 @@ func (s *busySite) feed(n *testNode, captures []string, recorded []byte) {
 	for _, path := range append(captures, s.pcap) {
 		sure(n.StartReplay(s.t.Context(), api.ReplayRequest{Path: path, Wait: true}))
 	}
-	if err := os.WriteFile(filepath.Join(s.dir, n.cfg.Site+".log"), append(logs, recorded...), 0o600); err != nil {
+	logs = append(logs, recorded...)
+	if err := os.WriteFile(filepath.Join(s.dir, n.cfg.Site+".log"), logs, 0o600); err != nil {
 		s.t.Fatal(err)
 	}
+	s.awaitLines(n, bytes.Count(logs, []byte("\n")))
 	for _, host := range wanted {
 		n.awaitStory(host)
 	}
@@ -139,6 +141,20 @@ func (s *busySite) feed(n *testNode, captures []string, recorded []byte) {
 			return err
 		})
 	}
+}
+
+// awaitLines waits until a site has read its log. The recordings take minutes under the race detector.
+func (s *busySite) awaitLines(n *testNode, want int) {
+	s.waitAtMost(5*time.Minute, "the end of the log", func() error {
+		status, err := n.Status(s.t.Context())
+		if err != nil {
+			return err
+		}
+		if got := int(status.Inputs[0].Lines); got < want {
+			return fmt.Errorf("got %d lines, want %d", got, want)
+		}
+		return nil
+	})
 }
 
 // work does what an officer does: it opens cases, decides about hosts and alerts, and orders a block.
