@@ -159,7 +159,8 @@ func (tr *tree) settled(ctx context.Context) ledgerComparison {
 	var own []api.AlertID
 	err := poll(ctx, func() (bool, error) {
 		var ledgers [numTiers][]api.AlertID
-		for tier, site := range []string{county, city, province} {
+		// The county is read last, because it may raise a lead at any moment.
+		for tier, site := range slices.Backward([]string{county, city, province}) {
 			var err error
 			if ledgers[tier], err = tr.countyAlertIDs(ctx, tr.lab.RunningNode(site)); err != nil {
 				return false, err
@@ -174,12 +175,16 @@ func (tr *tree) settled(ctx context.Context) ledgerComparison {
 	if err != nil {
 		t.Fatalf("the ledgers do not become equal: %+v: %v", a, err)
 	}
+	tr.must(tr.watcher.wait(ctx, tierProvince, len(own)))
+	seen := tr.watcher.alertsFrom(0)
+	// The tails may have delivered a newer lead by now.
+	own, err = tr.countyAlertIDs(ctx, tr.lab.RunningNode(county))
+	tr.must(err)
 	held := map[string]bool{}
 	for _, r := range own {
 		held[r.ID] = true
 	}
-	tr.must(tr.watcher.wait(ctx, tierProvince, len(own)))
-	for _, c := range tr.watcher.alertsFrom(0) {
+	for _, c := range seen {
 		if !held[c.alert.ID] {
 			t.Errorf("record %s was committed and is gone", c.alert.ID)
 		}

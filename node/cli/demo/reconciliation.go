@@ -47,20 +47,31 @@ func (re *reconciler) replay(ctx context.Context, n *Node, pcap string) error {
 // reconcile waits until all alerts are delivered, and compares each county's ledger with its city's and the province's
 // by record ID.
 func (re *reconciler) reconcile(ctx context.Context) (Balance, error) {
-	leads, err := re.countLeadsBySite(ctx)
-	for err == nil {
-		sum, mismatch := re.compareSites(ctx, leads)
-		if mismatch == nil {
-			return sum, nil
-		}
-		// A lead that was raised while the ledgers were read makes them differ, so they are read again.
-		earlierLeads := leads
-		leads, err = re.countLeadsBySite(ctx)
-		if maps.Equal(leads, earlierLeads) {
-			return sum, mismatch
-		}
+	return compareWithLeads(ctx, re.countLeadsBySite, re.compareSites)
+}
+
+// compareWithLeads runs a comparison of ledgers with the number of each site's leads. A lead that is raised while the
+// ledgers are read makes them differ, so they are then read again.
+func compareWithLeads[T any](
+	ctx context.Context,
+	countLeads func(context.Context) (map[string]int, error),
+	compare func(ctx context.Context, leads map[string]int) (T, error),
+) (result T, err error) {
+	leads, err := countLeads(ctx)
+	if err != nil {
+		return result, err
 	}
-	return Balance{}, err
+	for {
+		result, err = compare(ctx, leads)
+		if err == nil {
+			return result, nil
+		}
+		laterLeads, countErr := countLeads(ctx)
+		if countErr != nil || maps.Equal(laterLeads, leads) {
+			return result, err
+		}
+		leads = laterLeads
+	}
 }
 
 func (re *reconciler) countLeadsBySite(ctx context.Context) (map[string]int, error) {

@@ -175,6 +175,16 @@ func (s *scenario) countyAlertIDs(ctx context.Context, n *Node) ([]api.AlertID, 
 
 // awaitEqualLedgers waits until the county's records are at all three tiers, and compares the ledgers by record ID.
 func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, error) {
+	return compareWithLeads(ctx, s.countCountyLeads, s.compareTiers)
+}
+
+func (s *scenario) countCountyLeads(ctx context.Context) (map[string]int, error) {
+	count, err := s.lab.Node(county + "/n1").countLeads(ctx)
+	return map[string]int{county: count}, err
+}
+
+// compareTiers reads the three ledgers once. It expects the county's replayed alerts and its leads.
+func (s *scenario) compareTiers(ctx context.Context, leads map[string]int) (ledgerComparison, error) {
 	countyIDs, err := s.countyAlertIDs(ctx, s.lab.Node(county+"/n1"))
 	if err != nil {
 		return ledgerComparison{}, err
@@ -197,12 +207,8 @@ func (s *scenario) awaitEqualLedgers(ctx context.Context) (ledgerComparison, err
 		return ledgerComparison{}, err
 	}
 	diff := compareLedgers(countyIDs, cityIDs, provinceIDs)
-	leads, err := s.lab.Node(county + "/n1").countLeads(ctx)
-	if err != nil {
-		return ledgerComparison{}, err
-	}
 	s.mu.Lock()
-	raised := int(s.raisedAlerts) + leads
+	raised := int(s.raisedAlerts) + leads[county]
 	s.mu.Unlock()
 	// The county's own ledger must hold exactly the alerts that the replays raised, and its leads.
 	if raised != diff.county {
