@@ -115,7 +115,9 @@ func (svc *Service) raiseSilentAlert(ctx context.Context, doc sourceDoc, partsLo
 
 // Pull fetches a feed now. If that fails, the feed's earlier claims are kept.
 func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error) {
-	svc.pullMu.Lock()
+	if err := svc.pullMu.Lock(ctx); err != nil {
+		return u, err
+	}
 	defer svc.pullMu.Unlock()
 	old, err := svc.sources.Get(name)
 	if err != nil {
@@ -135,7 +137,9 @@ func (svc *Service) Pull(ctx context.Context, name string) (u Update, err error)
 	readsFromStartAgain := doc.Cursor == "" && len(doc.Parts) > 0
 	d := &delivery{format: doc.Kind, replacesAll: doc.Kind == KindURL || readsFromStartAgain, mayBeEmpty: true}
 	if err = d.pull(ctx, &doc); err == nil {
-		svc.writeMu.Lock()
+		if err := svc.writeMu.Lock(ctx); err != nil {
+			return u, err
+		}
 		defer svc.writeMu.Unlock()
 		u, err = svc.update(ctx, doc, d)
 		if !errors.Is(err, docstore.ErrInvalid) && !errors.Is(err, docstore.ErrFull) {

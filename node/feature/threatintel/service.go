@@ -18,6 +18,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
@@ -89,9 +90,9 @@ type Service struct {
 	// These count the results of hunts that raised no alert because of a limit.
 	unreportedIndicators, unreportedHosts atomic.Uint64
 
-	loadMu  sync.Mutex // held while the next view is built
-	writeMu sync.Mutex // one import at a time: each may take a gigabyte
-	pullMu  sync.Mutex // one feed download at a time, also to save memory; locked before writeMu
+	loadMu  sync.Mutex    // held while the next view is built
+	writeMu ctxsync.Mutex // one import at a time: each may take a gigabyte
+	pullMu  ctxsync.Mutex // one feed download at a time, also to save memory; locked before writeMu
 }
 
 // Open loads and activates the intelligence that this node already has, so that it applies from the first packet.

@@ -101,7 +101,9 @@ type delivery struct {
 // Import imports a file. Importing confirms the file's content as of today, so its claims age from now, regardless of
 // their own dates.
 func (svc *Service) Import(ctx context.Context, request Import) (Update, error) {
-	svc.writeMu.Lock()
+	if err := svc.writeMu.Lock(ctx); err != nil {
+		return Update{}, err
+	}
 	defer svc.writeMu.Unlock()
 	doc, err := svc.sourceDocOrNew(request.Source)
 	if err != nil {

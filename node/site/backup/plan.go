@@ -9,12 +9,12 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"fengsui/federation/archive"
 	"fengsui/federation/task"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/api"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/sitehealth"
@@ -56,14 +56,16 @@ type Manager struct {
 	Open          func(context.Context) (net.Conn, error) // opens a stream to the parent
 	Logger        *slog.Logger
 
-	takeMu  sync.Mutex
+	takeMu  ctxsync.Mutex
 	lastErr atomic.Pointer[error] // error of the last scheduled backup
 }
 
 // Take makes a backup in dir or, if dir is empty, at the plan's destination. A backup to the plan's destination counts
 // as scheduled, even if a user asked for it.
 func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err error) {
-	m.takeMu.Lock()
+	if err := m.takeMu.Lock(ctx); err != nil {
+		return made, err
+	}
 	defer m.takeMu.Unlock()
 	switch plan := m.Plan(); {
 	case dir != "":

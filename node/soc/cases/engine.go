@@ -13,6 +13,7 @@ import (
 	"fengsui/cascade/acts"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/auth/approval"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/clockguard"
@@ -104,7 +105,7 @@ type Engine struct {
 	// index tracks the cases that are still in the ledger, and when each next needs attention.
 	index index
 	// writeMu serializes the changes that would otherwise conflict and have to be retried.
-	writeMu       ctxMutex
+	writeMu       ctxsync.Mutex
 	editions      editions
 	limiter       jobLimiter // rate-limits the background jobs for each county below this site
 	ignoredEvents atomic.Uint64
@@ -112,25 +113,11 @@ type Engine struct {
 
 // New returns an Engine. No reminders are sent until Run is called.
 func New(cfg Config) *Engine {
-	return &Engine{Config: cfg, writeMu: make(ctxMutex, 1), index: newIndex(), limiter: jobLimiter{}}
+	return &Engine{Config: cfg, index: newIndex(), limiter: jobLimiter{}}
 }
 
 // IgnoredEvents returns the number of events that were unreadable or that their origin was not entitled to enter.
 func (e *Engine) IgnoredEvents() uint64 { return e.ignoredEvents.Load() }
-
-// ctxMutex is a mutex whose lock method gives up when the context ends.
-type ctxMutex chan struct{}
-
-func (m ctxMutex) lock(ctx context.Context) error {
-	select {
-	case m <- struct{}{}:
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
-	}
-}
-
-func (m ctxMutex) unlock() { <-m }
 
 // editionsMax bounds the cache of parsed plans.
 const editionsMax = 256

@@ -12,6 +12,7 @@ import (
 
 	"fengsui/cascade/acts"
 	"fengsui/gmcrypto"
+	"fengsui/internal/ctxsync"
 	"fengsui/internal/timeutil"
 	"fengsui/node/soc/plan"
 )
@@ -34,7 +35,7 @@ type indexEntry struct {
 // index holds the cases in the ledger. It follows the act log, the replicated log that stores each event of a case as
 // one record, called an act. Idle cases cost nothing, because only the earliest due time is examined.
 type index struct {
-	mu ctxMutex
+	mu ctxsync.Mutex
 	// readPosition is how far the act log has been read. releasedCount is how many acts had been moved from it to the
 	// archive by then.
 	readPosition, releasedCount uint64
@@ -53,7 +54,6 @@ type index struct {
 
 func newIndex() index {
 	return index{
-		mu:            make(ctxMutex, 1),
 		entries:       map[string]*indexEntry{},
 		stale:         map[*indexEntry]bool{},
 		pending:       map[*indexEntry]bool{},
@@ -66,10 +66,10 @@ func newIndex() index {
 // withIndex locks the index, adds all events that this node has received since the last call, and calls use.
 func (e *Engine) withIndex(ctx context.Context, use func(*index)) (err error) {
 	idx := &e.index
-	if err := idx.mu.lock(ctx); err != nil {
+	if err := idx.mu.Lock(ctx); err != nil {
 		return err
 	}
-	defer idx.mu.unlock()
+	defer idx.mu.Unlock()
 	// Forget the acts that have been removed from the log, and then read the new ones.
 	idx.releasedCount, err = e.Log.Released(idx.releasedCount, idx.dropArchived)
 	if err != nil {

@@ -140,10 +140,10 @@ func (e *Engine) write(ctx context.Context, action string, decide func() (*chang
 	// Serialize this node's writers to avoid conflicts. Without the lock, only one of the concurrent writers would
 	// succeed at each attempt, and the others would have to retry.
 	if !isCommutative(action) {
-		if err := e.writeMu.lock(ctx); err != nil {
+		if err := e.writeMu.Lock(ctx); err != nil {
 			return err
 		}
-		defer e.writeMu.unlock()
+		defer e.writeMu.Unlock()
 	}
 	e.WaitApplied(ctx) // so that decide sees all of this site's commits
 	for attempt := 1; ; attempt++ {

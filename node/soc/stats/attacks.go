@@ -62,7 +62,9 @@ func (t *tally) countAttacks(ctx context.Context) (*Attacks, error) {
 	if !t.Until.After(t.Period.From) {
 		return out, nil
 	}
-	t.attacksMu.Lock()
+	if err := t.attacksMu.Lock(ctx); err != nil {
+		return nil, err
+	}
 	defer t.attacksMu.Unlock()
 	// Half of the memory spares the second reading of the attacks, and half holds the addresses.
 	workBytes := cmp.Or(t.WorkBytes, defaultWorkBytes) / 2

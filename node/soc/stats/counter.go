@@ -10,13 +10,13 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
-	"sync"
 	"time"
 
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/infra/paging"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/stats/daily"
@@ -66,7 +66,7 @@ type Counter struct {
 	// FindOwner returns the one site whose ranges contain an address, or "". It may be nil.
 	FindOwner func(netip.Addr) identity.Site
 
-	attacksMu sync.Mutex // lets one report at a time use WorkBytes
+	attacksMu ctxsync.Mutex // lets one report at a time use WorkBytes
 }
 
 // HostFinder returns the compromised hosts of a period. Unless owns is nil, it considers only the hosts of this site

@@ -13,6 +13,7 @@ import (
 	"unique"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/internal/timeutil"
 )
 
@@ -79,7 +80,7 @@ type recentGroups struct {
 	maxGroups int
 	loader    loader
 
-	readMu sync.Mutex // lets one caller at a time read new alerts; queries of the groups do not wait for it
+	readMu ctxsync.Mutex // lets one caller at a time read new alerts; queries of the groups do not wait for it
 
 	size    atomic.Int64 // len(groups), readable without mu
 	evicted atomic.Uint64
@@ -95,7 +96,9 @@ type recentGroups struct {
 
 // catchUp reads all new alerts.
 func (r *recentGroups) catchUp(ctx context.Context) error {
-	r.readMu.Lock()
+	if err := r.readMu.Lock(ctx); err != nil {
+		return err
+	}
 	defer r.readMu.Unlock()
 	// If there are too many new alerts, ReadNew skips the oldest. missed is the time up to which it skipped them.
 	missed, err := r.alerts.ReadNew(ctx, r.dropOldDays(), r.add)

@@ -2,6 +2,7 @@ package triage
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"sync"
 	"sync/atomic"
@@ -50,7 +51,6 @@ func TestRecentSaysWhatABacklogMayHide(t *testing.T) {
 			t.Fatalf("during the backlog: %d groups, complete since %s, error %v", len(groups), horizon, err)
 		}
 
-		<-time.After(time.Minute) // a goroutine that waits for a mutex would stop the test's clock
 		if err := o.CatchUp(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -64,6 +64,37 @@ func TestRecentSaysWhatABacklogMayHide(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestACancelledCallerDoesNotWaitForAnothersBacklog(t *testing.T) {
+	const patience = 100 * time.Millisecond
+	for name, call := range map[string]func(*office, context.Context) error{
+		"CatchUp": (*office).CatchUp,
+		"RecentSince": func(o *office, ctx context.Context) error {
+			_, err := o.RecentSince(ctx, "", time.Time{})
+			return err
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				o := newOffice(t)
+				o.recent.alerts = &slowAlerts{office: o}
+				for i := range 2000 {
+					o.raise(county, 1, fmt.Sprintf("10.1.%d.%d", i/256, i%256))
+				}
+				runInBackground(t, o)
+				checkPromptList(t, o, time.Time{}) // starts to read the backlog in the background
+
+				ctx, cancel := context.WithTimeout(t.Context(), patience)
+				defer cancel()
+				began := time.Now()
+				err := call(o, ctx)
+				if took := time.Since(began); !errors.Is(err, context.DeadlineExceeded) || took != patience {
+					t.Errorf("got %v after %s, want the deadline's error after %s", err, took, patience)
+				}
+			})
+		})
+	}
 }
 
 func runInBackground(t *testing.T, o *office) {

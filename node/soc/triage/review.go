@@ -4,9 +4,9 @@ import (
 	"bytes"
 	"context"
 	"slices"
-	"sync"
 
 	"fengsui/cascade/acts/actlog"
+	"fengsui/internal/ctxsync"
 )
 
 // These are the values of Action.Automatic. They are exchanged between sites and must never change.
@@ -20,7 +20,7 @@ const maxActionsPerCommit = 500
 
 // narrowMarks lists this site's groups in memory that are marked as false for their exceptions alone.
 type narrowMarks struct {
-	mu          sync.Mutex
+	mu          ctxsync.Mutex
 	ids         []ID
 	logPosition uint64
 }
@@ -50,7 +50,9 @@ func (svc *Service) ReviewMarks(ctx context.Context) error {
 
 func (svc *Service) findExceededMarks(ctx context.Context) (exceeded []*Group, err error) {
 	marks := &svc.narrowMarks
-	marks.mu.Lock()
+	if err := marks.mu.Lock(ctx); err != nil {
+		return nil, err
+	}
 	defer marks.mu.Unlock()
 	next, err := svc.followUnbundled(marks.logPosition, func(a actlog.Act) {
 		if a.Case.Home == svc.cfg.Site && bytes.Contains(a.Body, []byte(`"except"`)) {

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"fengsui/internal/ctxsync"
 	"fengsui/internal/timeutil"
 )
 
@@ -25,7 +26,7 @@ type storeCache struct {
 	loader   loader
 	maxParts int // of one result
 
-	queryMu sync.Mutex // lets one query run at a time
+	queryMu ctxsync.Mutex // lets one query run at a time
 	mu      sync.Mutex
 	results []*storeResult // the least recently used first
 }
@@ -135,7 +136,9 @@ func (c *storeCache) load(ctx context.Context, q storeQuery, filter *groupFilter
 	if cached := c.find(q, storeCacheTTL); cached != nil {
 		return cached, nil
 	}
-	c.queryMu.Lock()
+	if err := c.queryMu.Lock(ctx); err != nil {
+		return nil, err
+	}
 	defer c.queryMu.Unlock()
 	// The query that held the lock may have been the same.
 	if cached := c.find(q, storeCacheTTL); cached != nil {

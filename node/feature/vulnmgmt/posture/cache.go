@@ -31,7 +31,9 @@ func (svc *Service) getSnapshot(ctx context.Context, scope string) (*snapshot, e
 }
 
 func (svc *Service) renewSnapshot(ctx context.Context, scope string) (*snapshot, error) {
-	svc.buildMu.Lock()
+	if err := svc.buildMu.Lock(ctx); err != nil {
+		return nil, err
+	}
 	defer svc.buildMu.Unlock()
 	// Another caller may have built it meanwhile.
 	if snap := svc.cachedSnapshot.Load(); snap.isUsable(scope, renewalAge) {

@@ -4,13 +4,13 @@ import (
 	"context"
 	"log/slog"
 	"net/netip"
-	"sync"
 	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/risk"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/feature/assets/lookup"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/infra/background"
@@ -45,7 +45,7 @@ type Service struct {
 	dailyCensuses, hourlyCensuses *lwwstore.Collection[censuses]
 	manualRisks                   *docstore.Collection[*Entry]
 
-	buildMu        sync.Mutex               // lets one snapshot be built at a time
+	buildMu        ctxsync.Mutex            // lets one snapshot be built at a time
 	cachedSnapshot atomic.Pointer[snapshot] // the risk of all assets in one scope at one time
 	renewalWanted  chan struct{}
 }

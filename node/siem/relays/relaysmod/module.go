@@ -4,13 +4,13 @@ package relaysmod
 import (
 	"context"
 	"net/netip"
-	"sync"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/engine"
 	"fengsui/analyze/relay"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -31,7 +31,7 @@ type Module struct {
 
 	svc      *relays.Service
 	scanners *relays.Scanners
-	markMu   sync.Mutex // keeps the groups of a scanner from being marked after it has been withdrawn
+	markMu   ctxsync.Mutex // keeps the groups of a scanner from being marked after it has been withdrawn
 }
 
 // Hooks holds the functions of later modules, which document them. Package node sets them.

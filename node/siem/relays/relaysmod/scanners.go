@@ -74,7 +74,9 @@ func (m *Module) previewScanner(ctx context.Context, in *PreviewInput) (relays.S
 }
 
 func (m *Module) declareScanner(ctx context.Context, in *api.Body[relays.ScannerRequest]) (ScannerResult, error) {
-	m.markMu.Lock()
+	if err := m.markMu.Lock(ctx); err != nil {
+		return ScannerResult{}, err
+	}
 	defer m.markMu.Unlock()
 	scanner, err := m.scanners.Declare(ctx, nameCaller(ctx), in.Body)
 	if err != nil {
@@ -86,7 +88,9 @@ func (m *Module) declareScanner(ctx context.Context, in *api.Body[relays.Scanner
 }
 
 func (m *Module) withdrawScanner(ctx context.Context, in *api.PathName) (ScannerResult, error) {
-	m.markMu.Lock()
+	if err := m.markMu.Lock(ctx); err != nil {
+		return ScannerResult{}, err
+	}
 	defer m.markMu.Unlock()
 	scanner, err := m.scanners.Withdraw(ctx, nameCaller(ctx), in.ID)
 	if err != nil {
@@ -106,7 +110,9 @@ func (m *Module) withdrawScanner(ctx context.Context, in *api.PathName) (Scanner
 // markLateAlerts marks the scanners' alerts that still arrive: from a site that was offline, that runs an earlier release,
 // or that is another vendor's platform.
 func (m *Module) markLateAlerts(ctx context.Context) error {
-	m.markMu.Lock()
+	if err := m.markMu.Lock(ctx); err != nil {
+		return err
+	}
 	defer m.markMu.Unlock()
 	own, err := m.scanners.ListOwn()
 	if err != nil || len(own) == 0 {

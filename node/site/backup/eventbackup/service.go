@@ -26,6 +26,7 @@ import (
 
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/sealfile"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/config"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup"
@@ -71,7 +72,7 @@ type Service struct {
 	Age       func(first, last time.Time) time.Duration // as clockguard.Guard.SpanAge
 	Logger    *slog.Logger
 
-	copyMu sync.Mutex // held during a copy
+	copyMu ctxsync.Mutex // held during a copy
 
 	mu       sync.Mutex // guards the following
 	last     occasion
@@ -127,7 +128,9 @@ func isFailure(err error) bool {
 
 // Copy brings the backup of the events up to date. [Service.Status] tells the outcome.
 func (s *Service) Copy(ctx context.Context) {
-	s.copyMu.Lock()
+	if s.copyMu.Lock(ctx) != nil {
+		return // the copy that is running records its outcome
+	}
 	defer s.copyMu.Unlock()
 	began := time.Now()
 	current := s.findOccasion()

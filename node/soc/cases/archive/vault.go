@@ -9,6 +9,7 @@ import (
 	"slices"
 
 	"fengsui/gmcrypto"
+	"fengsui/internal/ctxsync"
 )
 
 // pieceBytes is the maximum size of one piece of an item's content. It leaves space for the pieceHeader in a journal
@@ -52,14 +53,13 @@ type Vault struct {
 	sealer  *gmcrypto.Sealer
 	catalogue
 
-	// updating is a lock that lets only one Update run at a time.
-	updating     chan struct{}
-	nextPosition uint64 // next journal position to index; 0 until the catalogue has been checked against the journal
+	updateMu     ctxsync.Mutex // lets one Update run at a time
+	nextPosition uint64        // next journal position to index; 0 until the catalogue has been checked against the journal
 }
 
 // New returns a vault whose catalogue is stored in file. The file is created when there is something to list.
 func New(file string, journal Journal, sealer *gmcrypto.Sealer) *Vault {
-	return &Vault{journal: journal, sealer: sealer, catalogue: catalogue{file: file}, updating: make(chan struct{}, 1)}
+	return &Vault{journal: journal, sealer: sealer, catalogue: catalogue{file: file}}
 }
 
 const sealContext = "fengsui vault v1"
@@ -139,12 +139,10 @@ const catalogueBatchSize = 5000
 
 // Update brings the catalogue up to the end of the journal.
 func (v *Vault) Update(ctx context.Context) error {
-	select {
-	case v.updating <- struct{}{}:
-		defer func() { <-v.updating }()
-	case <-ctx.Done():
-		return ctx.Err()
+	if err := v.updateMu.Lock(ctx); err != nil {
+		return err
 	}
+	defer v.updateMu.Unlock()
 	if v.nextPosition == 0 {
 		if err := v.resume(ctx); err != nil {
 			return err
