@@ -175,7 +175,7 @@ var settable = [Count]Limit{
 	AlertGroups: {
 		Key: "limits.alert_groups", Value: 240_000, Source: "node/soc/triage.groupsMax", Min: 1000, Max: 1 << 22,
 		FullMemory: 16 << 30,
-		ItemBytes:  1000,
+		ItemBytes:  1900,
 		Description: Text{
 			"alert groups of the last seven days in memory; the default grows up to 16 GiB",
 			"内存中最近七天的告警分组；默认值在内存达到 16 GiB 时最大",

@@ -20,10 +20,13 @@ import (
 // Limits on the data held in memory.
 const (
 	recentSpan     = 7 * day
-	groupsMax      = 240_000 // under a kilobyte each
+	groupsMax      = 240_000 // of groupBytes each
 	storedPartsMax = 100_000 // partial groups per query of the event store
 	textMax        = 256     // bytes per text field of a group; the alert has the full text
 )
+
+// groupBytes is the memory of a typical group, with its ID, its own texts and its places in the indexes.
+const groupBytes = 1900
 
 // LastDay is the period that lists show unless another is asked for, with an hour for a browser's slower clock. Its
 // groups are the last to leave memory.

@@ -16,7 +16,7 @@ const (
 	storeCacheMaxAge = 5 * time.Minute
 	maxCachedResults = 16
 	// bytesPerStoredPart is twice the memory of a group, because the cache holds two full results.
-	bytesPerStoredPart = 2600
+	bytesPerStoredPart = 2 * groupBytes
 )
 
 // storeCache queries the event store and caches the results briefly, because the console repeats the same query for its
