@@ -334,6 +334,27 @@ func (be *bench) waitForSegments() error {
 	})
 }
 
+// waitUntilIdle waits until the node has read the new alerts for triage, verdicts and daily totals. It says so if the node
+// is still busy after maxWait.
+func (be *bench) waitUntilIdle() error {
+	const (
+		interval   = 500 * time.Millisecond
+		maxIdleCPU = interval / 10
+		maxWait    = 3 * time.Minute
+	)
+	for range maxWait / interval {
+		before := cpuTimeWithChildren()
+		if !task.Sleep(be.ctx, interval) {
+			return context.Cause(be.ctx)
+		}
+		if cpuTimeWithChildren()-before <= maxIdleCPU {
+			return nil
+		}
+	}
+	be.Progress("  the process is still busy, so the figures for an idle node are too high")
+	return nil
+}
+
 // measureCommits measures the commit latency of single alerts in sequence, both on an idle node and while a run is
 // being archived.
 func (be *bench) measureCommits() error {
@@ -365,6 +386,9 @@ func (be *bench) measureCommits() error {
 	// reported.
 	const rounds, idleCommits = 3, 400
 	for round := range rounds {
+		if err := be.waitUntilIdle(); err != nil {
+			return err
+		}
 		idleP99, err := measureP99(func(i int) bool { return i < idleCommits })
 		if err != nil {
 			return err
@@ -390,6 +414,9 @@ func (be *bench) measureCommits() error {
 // measureState measures the size of the state and the segments, the size and duration of a snapshot, and the idle
 // memory use.
 func (be *bench) measureState() error {
+	if err := be.waitUntilIdle(); err != nil {
+		return err
+	}
 	info, err := os.Stat(filepath.Join(be.node.Config.Data, format.StateDir, "state.db"))
 	if err != nil {
 		return err
