@@ -9,8 +9,8 @@ import (
 	"golang.org/x/sync/semaphore"
 )
 
-// Mutex is a mutex whose waiters give up when their context ends. With a [sync.Mutex], a cancelled request or a job
-// that is told to stop would wait until the holder has finished. The zero value is unlocked.
+// Mutex is a mutex whose waiters give up when their context ends. With a [sync.Mutex], a cancelled caller would wait
+// until the holder has finished. The zero value is unlocked.
 type Mutex struct {
 	once sync.Once
 	slot *semaphore.Weighted
