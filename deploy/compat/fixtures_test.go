@@ -34,6 +34,9 @@ func TestWriteFixtures(t *testing.T) {
 	t.Run("0.5.0", func(t *testing.T) {
 		writeFormat2(t, program(t, "COMPAT_FIFTH"), syscall.SIGKILL, filepath.Join(to, "0.5.0.tar.zst"))
 	})
+	t.Run("0.6.0", func(t *testing.T) {
+		writeFormat2(t, program(t, "COMPAT_SIXTH"), syscall.SIGKILL, filepath.Join(to, "0.6.0.tar.zst"))
+	})
 }
 
 func writeFormat1(t *testing.T, to string) {

@@ -11,6 +11,7 @@ func runWithFormat2Releases(t *testing.T, test func(t *testing.T, earlier, curre
 	current := program(t, "COMPAT_CURRENT")
 	variables := map[string]string{
 		"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD", "0.4.0": "COMPAT_FOURTH", "0.5.0": "COMPAT_FIFTH",
+		"0.6.0": "COMPAT_SIXTH",
 	}
 	for number, variable := range variables {
 		t.Run(number, func(t *testing.T) {
@@ -25,7 +26,7 @@ func TestEarlierReleasesWorkBesideThisOne(t *testing.T) {
 }
 
 func testMixedTree(t *testing.T, earlier, current string) {
-	earlierHasVerdicts := earlier == program(t, "COMPAT_FOURTH") || earlier == program(t, "COMPAT_FIFTH")
+	earlierHasVerdicts := earlier != program(t, "COMPAT_SECOND") && earlier != program(t, "COMPAT_THIRD")
 	for name, programs := range map[string][2]string{
 		"old province": {earlier, current},
 		"new province": {current, earlier},

@@ -10,7 +10,7 @@ import (
 
 // bundleSet holds the programs of the releases that can run bundles, and a signed bundle of each.
 type bundleSet struct {
-	third, fourth, fifth, current            string
+	third, fourth, fifth, sixth, current     string
 	secondBundle, thirdBundle, currentBundle string
 	currentVersion                           string
 	trustKey                                 string // the setting that lets a node run the bundles
@@ -21,6 +21,7 @@ func makeBundles(t *testing.T) bundleSet {
 		third:   program(t, "COMPAT_THIRD"),
 		fourth:  program(t, "COMPAT_FOURTH"),
 		fifth:   program(t, "COMPAT_FIFTH"),
+		sixth:   program(t, "COMPAT_SIXTH"),
 		current: program(t, "COMPAT_CURRENT"),
 	}
 	signer := newTree(t).node(set.current, "signer")
@@ -94,6 +95,7 @@ func TestUpgradesByBundle(t *testing.T) {
 		"older package": bundles.testTrialsUnderOlderPackage,
 		"from 0.4.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.fourth) },
 		"from 0.5.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.fifth) },
+		"from 0.6.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.sixth) },
 		"old order":     bundles.testOldOrder,
 	} {
 		t.Run(name, func(t *testing.T) {

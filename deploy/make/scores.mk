@@ -8,5 +8,5 @@ web-score: ## the web attack detector beside the Core Rule Set, on attacks and o
 	.cache/web/webscore deploy/webscore/testdata/attacks-$(or $(ATTACKS),4).tsv .cache/web/recorded/*.jsonl
 
 .PHONY: scores
-scores: build ## fail if a recorded attack that a release has reported is lost; RELEASE=0.6.0 records that release instead
+scores: build ## fail if a recorded attack that a release has reported is lost; RELEASE=0.7.0 records that release instead
 	deploy/score/history.py bin/fengsui $(DATA_DIR) $(if $(RELEASE),--release $(RELEASE))

@@ -23,6 +23,7 @@ func TestVersionsAreOrdered(t *testing.T) {
 		{"0.4.0", "93304c847"},
 		{"0.5.0-dev"},
 		{"0.5.0", "966fcaf06"},
+		{"0.6.0", "e04463b87"},
 		{"0.10.0"},
 	}
 	for i, rowA := range ascending {

@@ -21,8 +21,8 @@
 // 0.2.0.tar.zst, from commit e345e9c0, has the data directory "site" (site 440100, one burst), the directory "backup"
 // with recovery.txt, and the file ledger.export.
 //
-// 0.3.0.tar.zst, from commit 251b8763, 0.4.0.tar.zst, from 93304c847, and 0.5.0.tar.zst, from 966fcaf06, have the same
-// contents. Their nodes were killed.
+// 0.3.0.tar.zst, from commit 251b8763, 0.4.0.tar.zst, from 93304c847, 0.5.0.tar.zst, from 966fcaf06, and
+// 0.6.0.tar.zst, from e04463b87, have the same contents. Their nodes were killed.
 //
 // For a node NAME, NAME.alerts.json is the output of `alert list --json` before the node was stopped.
 package migratetest
