@@ -73,12 +73,17 @@ export default async function ({ step, person, demo, open, check, call, until })
 
   await step('the home page counts the groups that the alert list has', async () => {
     const page = await person('duty')
-    const answer = page.waitForResponse('**/api/v1/triage/groups?*')
-    await open(page, '/situation?scope=440106', '.limits .figure')
-    const { total, from, to } = await (await answer).json()
-    assert.equal(await firstNumberIn(page, '.limits .figure'), total)
-    await open(page, `/alerts?${new URLSearchParams({ scope: '440106', from, to })}`, '.total b')
-    assert.equal(await firstNumberIn(page, '.total b'), total)
+    // A period without an end also counts older alerts that arrived in it, such as those of the demo's past day. So the
+    // list is reached by the link, without an end of its own. A new alert between the two visits needs another try.
+    await until('the alert list has the number of the home page', async () => {
+      const answer = page.waitForResponse((r) => r.url().includes('/triage/groups?') && /[?&]limit=1(&|$)/.test(r.url()))
+      await open(page, '/situation?scope=440106', '.limits .figure')
+      const { total } = await (await answer).json()
+      assert.equal(await firstNumberIn(page, '.limits .figure'), total)
+      await page.click('.limits .figure')
+      await page.waitForURL(/\/alerts\?.*scope=440106/)
+      return (await firstNumberIn(page, '.total b')) === total
+    })
   })
 
   await step('no view shows a zero or an all-clear while it loads', async () => {

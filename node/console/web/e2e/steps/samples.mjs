@@ -137,7 +137,8 @@ export default async function ({ step, visitor, open, call, until, shot, check, 
     const page = await visitor('leader')
     await open(page, '/situation')
     await page.getByRole('link', { name: '按统计期查看各地排名和趋势' }).click()
-    await page.locator('.ranking').getByRole('link', { name: '广州市', exact: true }).click()
+    // The leaders' view has a ranking too, and stays on screen until the next page has loaded.
+    await page.locator('.report-table.ranking').getByRole('link', { name: '广州市', exact: true }).click()
     await page.getByRole('button', { name: '漏洞修复率' }).click()
     await page.locator('.ranking tbody tr:first-child', { hasText: '白云区' }).waitFor()
     await examine(page, { name: 'management' })
