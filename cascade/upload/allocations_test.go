@@ -7,14 +7,13 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
+	"fengsui/deploy/budgets"
+	"fengsui/internal/testenv"
 )
 
 // One hop is forming a batch, committing it at the child, sending, checking and committing it at the parent.
 func TestAllocationsOfARecordOverOneHop(t *testing.T) {
-	const (
-		batches, each, size = 20, 256, 300
-		allocationsMax      = 3.5 // a record; they belong to batches and commits, so one more for each record fails
-	)
+	const batches, each, size = 20, 256, 300
 	parent, child := newTier(t, city), newTier(t, county)
 	child.under(parent).start()
 	lane := child.produce(wire.ClassAlert, 0, each, size)
@@ -47,8 +46,11 @@ func TestAllocationsOfARecordOverOneHop(t *testing.T) {
 	allocations := float64(after.Mallocs-before.Mallocs) / float64(len(records))
 	t.Logf("%.2f allocations and %d bytes a record", allocations,
 		(after.TotalAlloc-before.TotalAlloc)/uint64(len(records)))
-	if allocations > allocationsMax {
-		t.Errorf("%.2f allocations a record, at most %v", allocations, allocationsMax)
-	}
 	parent.check(county, wire.ClassAlert, each+len(records))
+	if testenv.RaceDetector {
+		return // it makes pools drop their items at random
+	}
+	if err := budgets.Check("record-allocations-over-one-hop", allocations); err != nil {
+		t.Error(err)
+	}
 }

@@ -100,7 +100,7 @@ func (b *bench) storeLogs(ctx context.Context, builtin bool, lines []byte) (resu
 	}
 	ownBefore, storeBefore := n.cpu()
 	began := time.Now()
-	if err := sendSyslog(ctx, lines); err != nil {
+	if err := sendSyslog(ctx, syslogAddress, lines); err != nil {
 		return result, err
 	}
 	// Each search costs the engine some CPU time, so searching begins when the node has little left to do.
@@ -128,9 +128,9 @@ func (b *bench) storeLogs(ctx context.Context, builtin bool, lines []byte) (resu
 	return result, err
 }
 
-func sendSyslog(ctx context.Context, lines []byte) error {
+func sendSyslog(ctx context.Context, address string, lines []byte) error {
 	var dialer net.Dialer
-	conn, err := dialer.DialContext(ctx, "tcp", syslogAddress)
+	conn, err := dialer.DialContext(ctx, "tcp", address)
 	if err != nil {
 		return err
 	}

@@ -105,6 +105,12 @@ bench-short: build ## one or two rounds of node, demo and two-hops: their ratios
 bench-storage-return: build ## how long a killed storage node with EVENTS (10,000,000) lines takes to come back, with and without its disk
 	STORAGE_EVENTS=$(or $(EVENTS),10000000) E2E_BINARY=$(CURDIR)/bin/fengsui $(AS_SHIPPED) ./node/siem/collector/e2e -count 1 -timeout 2h -run MeasureReturn -v
 
+ALERTS ?= 100000
+EARLIER_TREE = $(or $(EARLIER),$(LAST_RELEASE))
+bench-tree: $(if $(BENCH_PROGRAM),,build) $(EARLIER_TREE) ## CPU time and memory for ALERTS (100000) alerts from a county to its province, as shares of the last release's (or EARLIER=program); ROUNDS (5)
+	@grep -m1 'model name' /proc/cpuinfo || true
+	$(GO_RUN) ./deploy/benchnode tree -program $(or $(BENCH_PROGRAM),bin/fengsui) -earlier $(EARLIER_TREE) -alerts $(ALERTS) -rounds $(ROUNDS)
+
 bench-two-hops: ## the two-hop rows of NAME=peers against JetStream, default and tuned; ROUNDS (5) take two minutes
 	$(AS_SHIPPED) -c -o .cache/node.test ./node/internal/integration
 	@go version; grep -m1 'model name' /proc/cpuinfo || true
@@ -119,6 +125,18 @@ bench-websites: ## a round over 1 000 websites
 
 bench-who-else: ## the time from one county's verdict until a province of 122 counties names the other hosts; it needs about 12 GB
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkProvinceNamesOtherHosts$$' -benchtime 1x -timeout 30m ./node/internal/integration
+
+# The tests and the nodes run one after the other, because each may write the file. A failure of one does not hide the others.
+.PHONY: budgets
+budgets: export BUDGETS_MODE = $(if $(WRITE),write,check)
+budgets: export BUDGETS_REASON = $(REASON)
+budgets: $(if $(BENCH_PROGRAM),,build) $(LINK_PCAP) ## hold allocations, the idle heap and the program's size against deploy/budgets/budgets.txt; WRITE=1 lowers the budgets, and with REASON=text raises them
+	@$(MAKE) --no-print-directory debian DEBIAN=curl
+	@status=0; \
+	$(GO_RUN) ./deploy/benchnode budgets -program $(or $(BENCH_PROGRAM),bin/fengsui) -pcap $(LINK_PCAP) || status=1; \
+	$(AS_SHIPPED) -p 1 -count 1 -run '^TestAllocationsOf' ./node/siem/sensor ./cascade/upload || status=1; \
+	$(AS_SHIPPED) -count 1 ./deploy/budgets || status=1; \
+	exit $$status
 
 .PHONY: link-pcap
 link-pcap: $(LINK_PCAP) ## .cache/link.pcap, a second BENCH_PCAP: mostly long TLS flows, few attacks

@@ -16,7 +16,9 @@ import (
 	"fengsui/analyze/scenario"
 	"fengsui/analyze/vuln/traffic"
 	"fengsui/capture/event"
+	"fengsui/deploy/budgets"
 	"fengsui/gmcrypto"
+	"fengsui/internal/testenv"
 	"fengsui/node/config"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/enrich"
@@ -67,11 +69,14 @@ func TestAllocationsOfAnEvent(t *testing.T) {
 	for _, c := range []struct {
 		name      string
 		detectors []engine.Detector
-		most      float64
-	}{{"without scenarios", nil, 0.25}, {"with the built-in scenarios", []engine.Detector{builtin}, 6}} {
+	}{{"event-allocations", nil}, {"event-allocations-with-scenarios", []engine.Detector{builtin}}} {
 		got := eventAllocations(t, c.detectors)
-		if t.Logf("%s: %.2f allocations an event", c.name, got); got > c.most {
-			t.Errorf("%s: want at most %.2f", c.name, c.most)
+		t.Logf("%s: %.3f", c.name, got)
+		if testenv.RaceDetector {
+			continue // it makes pools drop their items at random
+		}
+		if err := budgets.Check(c.name, got); err != nil {
+			t.Error(err)
 		}
 	}
 }
