@@ -39,17 +39,33 @@ func (u *UnreadableError) Unwrap() error { return u.Err }
 // Records decrypts a batch with s and decodes its records. An entry holds its records either compressed and encrypted,
 // or as they are in e.plain. e.Lane is the entry's stream, and e.First is the sequence number of its first record.
 func (c *Codec) Records(e *Entry, s Sealer) ([]Record, error) {
-	var list []Record
-	var err error
-	if e.plain != nil {
-		list, err = readRecords(e.plain)
-	} else {
-		var packed []byte
-		packed, err = e.Packed(s)
+	var own scratch
+	return c.openRecords(&own, e, s)
+}
+
+// VisitRecords is like [Codec.Records], but reuses its memory. The records are valid only until visit returns.
+func (c *Codec) VisitRecords(e *Entry, s Sealer, visit func([]Record)) error {
+	buffers := getScratch()
+	defer buffers.release()
+	list, err := c.openRecords(buffers, e, s)
+	if err == nil {
+		visit(list)
+	}
+	return err
+}
+
+func (c *Codec) openRecords(buffers *scratch, e *Entry, s Sealer) (list []Record, err error) {
+	plain := e.plain
+	if plain == nil {
+		buffers.packed, err = e.appendPacked(buffers.packed[:0], s)
 		if err != nil {
 			return nil, err
 		}
-		list, err = c.Unpack(packed)
+		buffers.plain, err = c.decompress(buffers.plain, buffers.packed)
+		plain = buffers.plain
+	}
+	if err == nil {
+		list, err = buffers.readRecords(plain)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s from sequence %d: %w", e.Lane, e.First, err)

@@ -70,7 +70,11 @@ func (r *Record) Payload() []byte {
 	if len(r.Parts) == 1 {
 		return r.Parts[0].Data
 	}
-	var b []byte
+	return r.AppendPayload(nil)
+}
+
+// AppendPayload appends the result of [Record.Payload] to b.
+func (r *Record) AppendPayload(b []byte) []byte {
 	for i := range r.Parts {
 		b = append(b, r.Parts[i].Data...)
 	}

@@ -3,6 +3,7 @@ package journal
 import (
 	"encoding/binary"
 	"fmt"
+	"slices"
 	"time"
 
 	"fengsui/cascade/wire"
@@ -85,12 +86,14 @@ func sealContext(class wire.Class, root Hash) []byte {
 }
 
 // Packed decrypts the batch and returns its compressed records; see Codec.Unpack.
-func (e *Entry) Packed(s Sealer) ([]byte, error) {
+func (e *Entry) Packed(s Sealer) ([]byte, error) { return e.appendPacked(nil, s) }
+
+func (e *Entry) appendPacked(dst []byte, s Sealer) ([]byte, error) {
 	if e.Gap != nil {
 		return nil, fmt.Errorf("opening %s from sequence %d: %d records were discarded by %s: %s", e.Lane, e.First,
 			e.Records, e.Gap.By, e.Gap.Reason)
 	}
-	p, err := s.Open(make([]byte, 0, len(e.sealed)), e.sealed, sealContext(e.Class, e.Root))
+	p, err := s.Open(slices.Grow(dst, len(e.sealed)), e.sealed, sealContext(e.Class, e.Root))
 	if err != nil {
 		return nil, fmt.Errorf("opening %s from sequence %d: %w", e.Lane, e.First, err)
 	}
