@@ -115,7 +115,7 @@ func assemble(opt Options) *Node {
 	addModule(n, planmod.New())
 	addModule(n, regionmapmod.New())
 	addModule(n, exchangemod.New(cases))
-	reports := addModule(n, reportmod.New(n.tree, blocking, search, dispatch, triage, cases))
+	reports := addModule(n, reportmod.New(n.tree, n.records, blocking, search, dispatch, triage, cases))
 	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
 
 	// The features, which build on the layers above.

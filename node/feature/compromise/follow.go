@@ -10,7 +10,6 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
-	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/feature/compromise/trace"
@@ -20,7 +19,7 @@ import (
 )
 
 const (
-	// passInterval is the shortest time between two passes over new alerts, and idleInterval the longest.
+	// Passes over new alerts are passInterval apart unless many are waiting, and at most idleInterval.
 	passInterval = 200 * time.Millisecond
 	idleInterval = 3 * time.Second
 	// After a pass with at least stormAlerts, the next waits for stormInterval. In a storm of alerts, each pass rewrites
@@ -40,8 +39,8 @@ const (
 	recheckInterval = time.Minute
 	// maxAlertsPerUpdate keeps an update short, because queries and a node that is stopping wait for its end.
 	maxAlertsPerUpdate = 250
-	// maxGroupsPerPass limits the memory of a pass to about 40 MB. The next pass reads on.
-	maxGroupsPerPass = 20_000
+	// maxGroupsPerPass limits a pass to about 10 MB and a second. The next pass reads on.
+	maxGroupsPerPass = 5000
 	// maxBatchSize limits the records in one write, which holds the store's lock.
 	maxBatchSize = 2000
 	// maxHeldExecutions limits the remote executions that are held in case their source turns out to be compromised.
@@ -66,9 +65,11 @@ func (svc *Service) Run(ctx context.Context, others ...background.Job) error {
 			f = nil // the next follower reads the same alerts again
 			return err
 		}
+		pause := passInterval
 		if f.alertsInPass >= stormAlerts {
-			task.Sleep(ctx, stormInterval-passInterval)
+			pause = stormInterval
 		}
+		f.feed.Gather(ctx, pause)
 		return nil
 	}
 	jobs := append(slices.Clone(others),
@@ -77,7 +78,6 @@ func (svc *Service) Run(ctx context.Context, others ...background.Job) error {
 			Pass:  background.Every(idleInterval, followAlerts),
 			Begin: func(context.Context) { f = nil },
 			Watch: []background.Watch{svc.cfg.WatchLedger},
-			Pause: passInterval,
 		},
 		background.Job{
 			Name:      "load the timelines of hosts",
@@ -110,6 +110,7 @@ type follower struct {
 	// alertsRead counts the alerts since the last checkpoint.
 	alertsRead   int
 	alertsInPass int // read in the latest pass
+	readNewestAt time.Time
 	// keepsRecords holds, for the sites below that keep their own records, when an alert last showed that.
 	keepsRecords map[identity.Site]time.Time
 	// heldExecutions are remote executions that prove nothing as long as their source is not compromised.
@@ -154,6 +155,15 @@ func (svc *Service) newFollower() *follower {
 
 // pass reads the new alerts, and writes the records that have changed.
 func (f *follower) pass(ctx context.Context) error {
+	// If the clock has been set back, new alerts get times before f.since and would be skipped.
+	if now := time.Now(); now.Before(f.since) {
+		f.since = now.Add(-progressMargin)
+	}
+	if f.feed.CountUnread() >= minBacklog {
+		if err := f.addNewestEvidence(ctx); err != nil {
+			return err
+		}
+	}
 	readBefore := f.alertsRead
 	groups, readUntil, err := f.readEvidence(ctx)
 	if err != nil {
@@ -163,16 +173,14 @@ func (f *follower) pass(ctx context.Context) error {
 	if len(groups) > 0 {
 		_ = f.cfg.FlushHosts() // the claims are applied even if they cannot be stored
 	}
+	f.readNewestAt = time.Now()
 	for chunk := range slices.Chunk(groups, maxAlertsPerUpdate) {
-		var linked []ID
-		if err := f.update(ctx, func(b *batch) { linked = b.addGroups(chunk) }); err != nil {
-			return err
+		if time.Since(f.readNewestAt) >= stormInterval {
+			if err := f.addNewestEvidence(ctx); err != nil {
+				return err
+			}
 		}
-		// Chains are found among the grounds of a verdict, so they need the stored findings.
-		if err := f.update(ctx, func(b *batch) { b.addHeldSteps(linked) }); err != nil {
-			return err
-		}
-		if err := f.update(ctx, func(b *batch) { b.addChains(linked) }); err != nil {
+		if err := f.addEvidence(ctx, chunk); err != nil {
 			return err
 		}
 	}
@@ -201,76 +209,107 @@ func (f *follower) pass(ctx context.Context) error {
 	return f.cfg.Storage.Progress.Put(progressKey, readUntil)
 }
 
+// addEvidence stores the findings of groups, and the chains that they complete.
+func (f *follower) addEvidence(ctx context.Context, groups []*triage.Group) error {
+	var linked []ID
+	if err := f.update(ctx, func(b *batch) { linked = b.addGroups(groups) }); err != nil {
+		return err
+	}
+	// Chains are found among the grounds of a verdict, so they need the stored findings.
+	if err := f.update(ctx, func(b *batch) { b.addHeldSteps(linked) }); err != nil {
+		return err
+	}
+	return f.update(ctx, func(b *batch) { b.addChains(linked) })
+}
+
 // readEvidence returns the new alerts that indicate a compromise and that this site must record, with repeats merged.
 // An alert's Proof names the kind of threat, and the strength of the evidence against the victim and the attacker.
 func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, readUntil time.Time, err error) {
-	// If the clock has been set back, new alerts get times before f.since and would be skipped.
-	if now := time.Now(); now.Before(f.since) {
-		f.since = now.Add(-progressMargin)
-	}
-	type repeatKey struct {
-		id    triage.ID
-		host  string // hosts that all call themselves "localhost" share their groups
-		proof evidence.Proof
-
-		isGrave                                 bool
-		sender, input, trust, execution, domain string
-		// An address may belong to another host in another VLAN, or a minute later.
-		vlan   uint16
-		minute time.Time
-	}
-	repeats := map[repeatKey]*triage.Group{}
-	triggers := map[repeatKey][]trace.Trigger{}
+	collected := newEvidenceList()
 	readCtx, stopReading := context.WithCancel(ctx)
 	defer stopReading()
 	missed, err := f.feed.ReadNew(readCtx, f.since, func(g *triage.Group) {
 		f.alertsRead++
 		readUntil = timeutil.Later(readUntil, g.Received)
-		// A site below that puts proofs into its alerts keeps its own records. For an earlier release or a third-party
-		// platform, the proof is inferred here, and this site derives the records.
-		if g.Origin != f.cfg.Site && !g.ProofInferred {
-			f.keepsRecords[g.Origin] = time.Now()
+		if f.noteOwnRecords(g) {
 			return
 		}
 		f.noteFloodAlert(g)
-		if g.Proof.Kind == "" && !mayBeStep(g) {
-			return
-		}
-		g.ID = g.ComputeID()
-		key := repeatKey{
-			g.ID, g.Host, g.Proof, isGraveSuccess(g), g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone(),
-			g.HostDomain, g.VLAN,
-			time.Time{},
-		}
-		if g.Host == "" {
-			key.minute = happenedAt(g).UTC().Truncate(time.Minute)
-		}
-		// The first few processes and pages stay apart, because each leads to its own facts.
-		known := triggers[key]
-		if len(known) < trace.MaxTriggers {
-			triggers[key] = trace.MergeTriggers(known, []trace.Trigger{trace.NewTrigger(g, false /* asAttacker */)})
-		}
-		if first := repeats[key]; first != nil && len(triggers[key]) == len(known) {
-			first.First = timeutil.Earlier(first.First, g.First)
-			first.Last = timeutil.Later(first.Last, g.Last)
-			first.Received = timeutil.Later(first.Received, g.Received)
-			first.Context = MergeRepeat(first.Context, g.Context)
-			return
-		}
-		repeats[key] = g
-		groups = append(groups, g)
-		if len(groups) >= maxGroupsPerPass {
+		collected.add(g)
+		if len(collected.groups) >= maxGroupsPerPass {
 			stopReading()
 		}
 	})
-	if errors.Is(err, context.Canceled) && len(groups) >= maxGroupsPerPass {
+	if errors.Is(err, context.Canceled) && len(collected.groups) >= maxGroupsPerPass {
 		err = ctx.Err()
 	}
 	if !missed.IsZero() {
-		f.cfg.Logger.Warn("too many alerts were waiting, and the oldest were not examined for compromised hosts",
+		f.cfg.Logger.Warn("some alerts were not examined for compromised hosts: they were gone, or too many were waiting",
 			"until", missed)
 	}
-	return groups, readUntil, err
+	return collected.groups, readUntil, err
+}
+
+// noteOwnRecords reports whether a group comes from a site below that keeps its own records, which is one that puts
+// proofs into its alerts. For an earlier release or a third-party platform, this site derives the records.
+func (f *follower) noteOwnRecords(g *triage.Group) bool {
+	keepsRecords := g.Origin != f.cfg.Site && !g.ProofInferred
+	if keepsRecords {
+		f.keepsRecords[g.Origin] = time.Now()
+	}
+	return keepsRecords
+}
+
+// evidenceList collects the groups that may be evidence, and merges repeats.
+type evidenceList struct {
+	groups   []*triage.Group
+	repeats  map[repeatKey]*triage.Group
+	triggers map[repeatKey][]trace.Trigger
+}
+
+type repeatKey struct {
+	id    triage.ID
+	host  string // hosts that all call themselves "localhost" share their groups
+	proof evidence.Proof
+
+	isGrave                                 bool
+	sender, input, trust, execution, domain string
+	// An address may belong to another host in another VLAN, or a minute later.
+	vlan   uint16
+	minute time.Time
+}
+
+func newEvidenceList() *evidenceList {
+	return &evidenceList{repeats: map[repeatKey]*triage.Group{}, triggers: map[repeatKey][]trace.Trigger{}}
+}
+
+func (l *evidenceList) add(g *triage.Group) {
+	if g.Proof.Kind == "" && !mayBeStep(g) {
+		return
+	}
+	g.ID = g.ComputeID()
+	key := repeatKey{
+		g.ID, g.Host, g.Proof, isGraveSuccess(g), g.Sender, g.Input, g.SenderTrust, g.Context.ExecutionOrNone(),
+		g.HostDomain, g.VLAN,
+		time.Time{},
+	}
+	if g.Host == "" {
+		key.minute = happenedAt(g).UTC().Truncate(time.Minute)
+	}
+	// The first few processes and pages stay apart, because each leads to its own facts.
+	known := l.triggers[key]
+	if len(known) < trace.MaxTriggers {
+		l.triggers[key] = trace.MergeTriggers(known, []trace.Trigger{trace.NewTrigger(g, false /* asAttacker */)})
+	}
+	if first := l.repeats[key]; first != nil && len(l.triggers[key]) == len(known) {
+		first.First = timeutil.Earlier(first.First, g.First)
+		first.Last = timeutil.Later(first.Last, g.Last)
+		first.Received = timeutil.Later(first.Received, g.Received)
+		first.Context = MergeRepeat(first.Context, g.Context)
+		return
+	}
+	l.repeats[key] = g
+	l.groups = append(l.groups, g)
 }
 
 // MergeRepeat merges the contexts of two alerts. The result keeps the process of the first, whose time the group keeps.

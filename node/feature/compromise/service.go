@@ -15,6 +15,7 @@ import (
 	"fengsui/capture/place"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api/alertview"
 	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/feature/compromise/lead"
 	"fengsui/node/feature/compromise/trace"
@@ -57,6 +58,11 @@ type Triage interface {
 // it skips the oldest, and missed is the time up to which it skipped. See [triage.Alerts].
 type AlertFeed interface {
 	ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error)
+	CountUnread() uint64
+	// ReadNewest supplies the newest wanted alerts, once, ahead of their turn in ReadNew.
+	ReadNewest(ctx context.Context, since time.Time, isWanted func(*alertview.Alert) bool, visit func(*triage.Group)) error
+	// Gather lets alerts accumulate for a time, unless many are waiting.
+	Gather(ctx context.Context, delay time.Duration)
 }
 
 // Config holds the dependencies of a Service. All but Isolations are required.

@@ -21,6 +21,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api/alertview"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/decisionlog"
 	"fengsui/node/soc/triage"
@@ -134,6 +135,12 @@ func (f *fakeFeed) ReadNew(_ context.Context, _ time.Time, visit func(*triage.Gr
 	}
 	return time.Time{}, nil
 }
+
+func (f *fakeFeed) ReadNewest(context.Context, time.Time, func(*alertview.Alert) bool, func(*triage.Group)) error {
+	return nil // ReadNew never leaves a backlog
+}
+
+func (f *fakeFeed) Gather(context.Context, time.Duration) {}
 
 func (f *fakeFeed) Stored(context.Context, triage.Selection, time.Time, time.Time, int, func(*triage.Group)) error {
 	return triage.ErrNoStore

@@ -12,6 +12,8 @@ import (
 
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
+	"fengsui/node/siem/alertfeed"
+	"fengsui/node/siem/records"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/storage/docstore"
 )
@@ -44,9 +46,11 @@ func (s *session) uploadAlerts(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		var missed uint64
 		if len(queue.Pending) == 0 {
-			err = s.fillQueue(ctx, queue)
-			if len(queue.Pending) == 0 {
+			before := queue.Position
+			missed, err = s.fillQueue(ctx, queue)
+			if queue.Position == before {
 				return err
 			}
 		} else {
@@ -58,33 +62,45 @@ func (s *session) uploadAlerts(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		s.missedAlerts.Add(missed)
 	}
 }
 
-func (s *session) fillQueue(ctx context.Context, queue *alertQueue) error {
+// IsUploadingAlerts reports whether this node leads a site that sends its alerts to a platform.
+func (s *Service) IsUploadingAlerts() bool { return s.uploadingSessions.Load() > 0 }
+
+// CountMissedAlerts returns the alerts that the archive had deleted, or could not read, when their turn came.
+func (s *Service) CountMissedAlerts() uint64 { return s.missedAlerts.Load() }
+
+// fillQueue moves the next alerts into an empty queue, and returns how many it has found gone on the way.
+func (s *session) fillQueue(ctx context.Context, queue *alertQueue) (missed uint64, _ error) {
 	if queue.Position == "" {
-		return nil // the site has just left the platform
+		return 0, nil // the site has just left the platform
 	}
-	page, err := s.cfg.Alerts.Alerts(ctx, api.AlertFilter{After: queue.Position, Limit: maxBatchAlerts})
+	from, err := records.ParsePosition(queue.Position)
 	if err != nil {
-		return err
+		return 0, err
 	}
-	size := 0
-	for i := range page.Alerts {
-		converted := s.convertAlert(&page.Alerts[i])
-		encoded, err := json.Marshal(converted)
+	s.cfg.Alerts.SetCheckpoint(from)
+	for limit := maxBatchAlerts; ; limit /= 2 {
+		var alerts []thirdparty.ForeignAlert
+		portion, err := s.cfg.Alerts.Read(ctx, records.Span{From: from, Limit: limit}, func(a *alertfeed.Alert) {
+			alerts = append(alerts, s.convertAlert(&a.Alert))
+		})
 		if err != nil {
-			return err
+			return 0, err
 		}
-		size += len(encoded)
-		if size > maxBatchBytes {
-			break
+		encoded, err := json.Marshal(alerts)
+		if err != nil {
+			return 0, err
 		}
-		queue.Pending = append(queue.Pending, converted)
-		queue.Position = page.Alerts[i].Position
+		if len(encoded) <= maxBatchBytes || limit == 1 {
+			queue.Pending = alerts
+			queue.BatchSize = len(alerts)
+			queue.Position = portion.Next.String()
+			return portion.CountMissed(), nil
+		}
 	}
-	queue.BatchSize = len(queue.Pending)
-	return nil
 }
 
 // sendBatch sends the next batch, and updates the queue by the response.

@@ -80,6 +80,8 @@ func (s *session) run(ctx context.Context) {
 	defer s.client.close()
 	var jobs []background.Job
 	if slices.Contains(s.link.Upload, kindAlert) {
+		s.uploadingSessions.Add(1)
+		defer s.uploadingSessions.Add(-1)
 		jobs = append(jobs, s.newJob("alerts", alertInterval, s.uploadAlerts))
 	}
 	if slices.Contains(s.link.Accept, acceptWarnings) || slices.Contains(s.link.Accept, acceptRecords) {

@@ -19,6 +19,7 @@ import (
 	"log/slog"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"time"
 
 	"fengsui/cascade/wire"
@@ -26,6 +27,8 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/alertfeed"
+	"fengsui/node/siem/records"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/thirdparty"
 	"fengsui/node/soc/exchange"
@@ -50,10 +53,11 @@ const (
 	acceptRecords  = "records"
 )
 
-// AlertLog reads the alerts of the site and of those below it, in the order of the ledger.
-type AlertLog interface {
-	End() (string, error)
-	Alerts(context.Context, api.AlertFilter) (api.AlertPage, error)
+// AlertFeed is the part of an [alertfeed.Follower] that the upload of alerts needs.
+type AlertFeed interface {
+	EndPosition() (records.Position, error)
+	Read(ctx context.Context, span records.Span, visit func(*alertfeed.Alert)) (records.Portion, error)
+	SetCheckpoint(records.Position)
 }
 
 // Config configures a Service. All fields are required.
@@ -66,7 +70,7 @@ type Config struct {
 	Jobs         *background.Runner
 	Mask         platformdata.MaskFunc
 
-	Alerts AlertLog
+	Alerts AlertFeed
 	// Items lists the site's records of one kind. since is when the site joined.
 	Items func(ctx context.Context, kind string, since time.Time) ([]platformdata.Item, error)
 	// Query answers a query of the platform, and audits it.
@@ -144,6 +148,9 @@ type Service struct {
 	policies *docstore.Collection[*policyList]
 	marks    *lwwstore.Collection[mark]    // by the key of a record
 	failures *lwwstore.Collection[failure] // by task
+
+	uploadingSessions atomic.Int32 // that are running the upload of alerts
+	missedAlerts      atomic.Uint64
 }
 
 // New returns a Service. It exchanges nothing unless Run is running.
@@ -262,7 +269,9 @@ func (s *Service) register(ctx context.Context, c *client) (registration, error)
 func (s *Service) prepareQueue(l *link) (*alertQueue, error) {
 	queue, err := readDocument(s.queues)
 	if err == nil && !slices.Contains(l.Upload, kindAlert) {
-		queue.Position, err = s.cfg.Alerts.End()
+		var end records.Position
+		end, err = s.cfg.Alerts.EndPosition()
+		queue.Position = end.String()
 	}
 	return queue, err
 }

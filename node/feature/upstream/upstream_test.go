@@ -17,6 +17,8 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/feature/platformdata"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/alertfeed"
+	"fengsui/node/siem/records"
 	"fengsui/node/soc/exchange"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore"
@@ -42,17 +44,25 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func (s *testSite) End() (string, error) { return strconv.Itoa(len(s.alerts)), nil }
+func (s *testSite) EndPosition() (records.Position, error) {
+	return records.Position{1, uint64(len(s.alerts) + 1)}, nil
+}
 
-func (s *testSite) Alerts(_ context.Context, f api.AlertFilter) (api.AlertPage, error) {
-	from, err := strconv.Atoi(f.After)
-	return api.AlertPage{Alerts: s.alerts[from:min(from+f.Limit, len(s.alerts))]}, err
+func (s *testSite) SetCheckpoint(records.Position) {}
+
+func (s *testSite) Read(_ context.Context, span records.Span, visit func(*alertfeed.Alert)) (records.Portion, error) {
+	first := int(span.From[1] - 1)
+	end := min(first+span.Limit, len(s.alerts))
+	for _, a := range s.alerts[first:end] {
+		visit(&alertfeed.Alert{Alert: a})
+	}
+	return records.Portion{Next: records.Position{1, uint64(end + 1)}}, nil
 }
 
 func (s *testSite) raise(messages ...string) {
 	for _, msg := range messages {
 		s.alerts = append(s.alerts, api.Alert{
-			Position: strconv.Itoa(len(s.alerts) + 1), Origin: "440106", Time: time.Now(), Received: time.Now(),
+			Origin: "440106", Time: time.Now(), Received: time.Now(),
 			Msg: msg, Level: 2, SrcIP: "198.51.100.7", Line: "call 13812345678",
 		})
 	}

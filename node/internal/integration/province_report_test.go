@@ -10,7 +10,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/task"
 	"fengsui/node/api"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/report"
 	"fengsui/node/soc/report/reportmod"
@@ -74,29 +74,30 @@ func (p *agedProvince) countGenerated(period stats.Period) (want reportCounts) {
 	attackers := map[netip.Addr]bool{}
 	from, to := period.From.UnixNano(), period.To.UnixNano()
 	overlaps := func(e *journal.Entry) bool { return e.To >= from && e.From < to }
-	count := func(a *wire.Alert, e *journal.Entry, _ uint64) {
-		if a.GetTimestamp() < from || a.GetTimestamp() >= to {
+	count := func(a *alertfeed.Alert) {
+		if a.Time.Before(period.From) || !a.Time.Before(period.To) {
 			return
 		}
 		want.alerts++
-		if e.Class == wire.ClassAlarm {
+		if a.Class == wire.ClassAlarm.Word() {
 			want.urgentAlerts++
 		}
-		if e.Epoch != historyEpoch || e.Origin == p.node.Site { // a real node raised it while the province was filled
-			g := grouping.FromAlert(new(alertcodec.ToAPI(a, e.Origin.String(), nil)))
+		if a.Epoch != historyEpoch || a.Origin == p.node.Site.String() { // a real node raised it while the province was filled
+			g := grouping.FromAlert(&a.Alert)
 			groups[maphash.Comparable(seed, g.ComputeID())] = true
 			if g.HasOutsideAttacker() {
 				attackers[netip.MustParseAddr(g.Attacker)] = true
 			}
 			return
 		}
-		day := (a.GetTimestamp() - from) / int64(24*time.Hour)
-		key := groupKey{e.Origin.String(), string(a.GetSrcIp()), string(a.GetDestIp()), a.GetSignatureId(), day}
+		day := int64(a.Time.Sub(period.From) / (24 * time.Hour))
+		key := groupKey{a.Origin, a.SrcIP, a.DestIP, uint64(a.SID), day}
 		groups[maphash.Comparable(seed, key)] = true
-		attacker, _ := netip.AddrFromSlice(a.GetSrcIp())
+		attacker, _ := netip.ParseAddr(a.SrcIP)
 		attackers[attacker] = true
 	}
-	sure(p.node.records.Reader.Each(p.t.Context(), records.Position{1, 1}, period.From, overlaps, count))
+	span := records.Span{Since: period.From, Wanted: overlaps}
+	sure(p.node.records.Feed.Follow("test", nil).Read(p.t.Context(), span, count))
 	want.groups = int64(len(groups))
 	want.attackers = int64(len(attackers))
 	return want

@@ -310,7 +310,7 @@ func TestTheStoreGathersAsTheLedgerDoes(t *testing.T) {
 			g.ID, g.Status, g.Received, g.ReplicationDelay = "", triage.Status{}, time.Time{}, 0
 			fresh[id] = g
 		}
-		err := n.triage().AlertFeed().Stored(ctx, triage.Selection{Scope: "440000"}, from, to, 10, func(g *triage.Group) {
+		err := n.triage().NewFeed(nil).Stored(ctx, triage.Selection{Scope: "440000"}, from, to, 10, func(g *triage.Group) {
 			stored[g.ComputeID()] = *g
 		})
 		if err == nil && (len(fresh) != 4 || !maps.EqualFunc(fresh, stored, same)) {

@@ -2,12 +2,9 @@ package alertcodec
 
 import (
 	"net/netip"
-	"slices"
 	"strconv"
-	"strings"
 	"time"
 
-	"fengsui/analyze/alert"
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
 	"fengsui/internal/timeutil"
@@ -17,85 +14,83 @@ import (
 // KindAlert is the event kind of alerts.
 const KindAlert = "alert"
 
-// FillEvent fills e with the alert, in the form in which the event store keeps and searches it. id is the record's ID.
-func FillEvent(e *event.Event, a *wire.Alert, origin string, class wire.Class, id []byte) {
+// FillEvent fills e with the alert, in the form in which the event store keeps and searches it.
+func (a *Decoded) FillEvent(e *event.Event, origin string, class wire.Class) {
+	common := &a.template.view
 	e.Reset(KindAlert, timeutil.FromNanos(a.Timestamp))
-	e.Class, e.Ingest, e.Severity = event.ClassAlert, a.Detected, severity(a)
+	e.Class = event.ClassAlert
+	e.Ingest = a.Detected
+	e.Severity = event.Severity(5 - common.Level) // level 1 is the worst, and so is severity 4
 	// An alert from a replayed capture file is stored at the time of its detection. The packet's original time is kept
 	// in the field TimeClaimed; see alertview.Alert.When.
-	if a.Detected != 0 &&
-		slices.ContainsFunc(a.Metadata, func(l *wire.Alert_Label) bool { return l.Key == alertview.LabelReplay }) {
+	if a.Detected != 0 && len(common.Metadata[alertview.LabelReplay]) > 0 {
 		e.At(event.TimeClaimed, e.When())
 		e.Time = a.Detected
 	}
-	e.Str(event.Message, a.Signature)
-	e.Str(event.EventID, hexString(id))
+	e.Str(event.Message, common.Msg)
+	e.Str(event.EventID, a.idText)
 	e.Str(event.Site, origin)
-	e.Str(event.ObserverName, a.Node)
+	e.Str(event.ObserverName, common.Sensor)
 	e.Str(event.EventKind, class.Word()) // the name of the record's class
-	e.Str(event.RuleRuleset, a.Detector)
-	// A detector identifies its rule either by a number (SignatureId) or by a text (Rule). e.Str omits an empty string.
-	if a.SignatureId != 0 {
-		e.Uint(event.RuleID, a.SignatureId)
-		e.Uint(event.RuleVersion, uint64(a.Rev))
+	e.Str(event.RuleRuleset, common.Detector)
+	// A detector identifies its rule either by a number or by a text. e.Str omits an empty string.
+	if a.template.signatureID != 0 {
+		e.Uint(event.RuleID, a.template.signatureID)
+		e.Uint(event.RuleVersion, uint64(common.Rev))
 	}
-	e.Str(event.RuleID, a.Rule)
-	e.Str(event.RuleCategory, a.Category)
-	e.Str(event.AlertEntity, a.Entity)
-	e.Str(event.EventOriginal, a.Line)
-	for i, n := range a.Events {
+	e.Str(event.RuleID, common.Rule)
+	e.Str(event.RuleCategory, common.Category)
+	e.Str(event.AlertEntity, a.entity)
+	e.Str(event.EventOriginal, a.line)
+	for i, n := range a.events {
 		if i == 0 {
 			e.Uint(event.AlertEvents, n)
 		} else {
 			e.AppendListItem(strconv.FormatUint(n, 10))
 		}
 	}
-	ends := []struct {
-		of       netip.AddrPort
-		ip, port event.Name
-	}{
-		{endpoint(a.SrcIp, a.SrcPort), event.SourceIP, event.SourcePort},
-		{endpoint(a.DestIp, a.DestPort), event.DestinationIP, event.DestinationPort},
+	addEndpoint(e, a.src, event.SourceIP, event.SourcePort)
+	addEndpoint(e, a.dst, event.DestinationIP, event.DestinationPort)
+	e.Str(event.NetworkTransport, a.template.transport)
+	e.Str(event.NetworkProtocol, common.AppProto)
+	if a.flowID != 0 {
+		e.Uint(event.FlowID, a.flowID)
 	}
-	for _, end := range ends {
-		e.Addr(end.ip, end.of.Addr())
-		if end.of.Port() != 0 {
-			e.Uint(end.port, uint64(end.of.Port()))
-		}
+	e.Str(event.EventAction, common.Action)
+	e.Str(event.ThreatIndicatorName, a.indicator)
+	e.Uint(event.EventCount, a.count)
+	if a.first != a.last {
+		e.At(event.EventStart, time.Unix(0, a.first))
+		e.At(event.EventEnd, time.Unix(0, a.last))
 	}
-	e.Str(event.NetworkTransport, strings.ToLower(a.Proto))
-	e.Str(event.NetworkProtocol, a.AppProto)
-	if a.FlowId != 0 {
-		e.Uint(event.FlowID, a.FlowId)
+	roles := &common.Roles
+	if a.inferredRoles != nil {
+		roles = a.inferredRoles
 	}
-	e.Str(event.EventAction, a.Action)
-	e.Str(event.ThreatIndicatorName, a.Indicator)
-	e.Uint(event.EventCount, a.Count)
-	if a.First != a.Last {
-		e.At(event.EventStart, time.Unix(0, a.First))
-		e.At(event.EventEnd, time.Unix(0, a.Last))
-	}
-	metadata := labels(a.Metadata)
-	src, dst := ends[0].of, ends[1].of
-	// Determine which end is the attacker and which is the victim, and the outcome of the attack.
-	roles, _ := readRoles(&alert.Alert{
-		Detector:  a.Detector,
-		Msg:       a.Signature,
-		Class:     a.Category,
-		Proto:     a.Proto,
-		AppProto:  a.AppProto,
-		Indicator: a.Indicator,
-		Metadata:  metadata,
-		Src:       src,
-		Dst:       dst,
-	})
-	addrBySide := [...]netip.Addr{alert.SideSource: src.Addr(), alert.SideDestination: dst.Addr()}
-	e.Addr(event.AlertAttacker, addrBySide[roles.Attacker])
-	e.Addr(event.AlertVictim, addrBySide[roles.Victim])
+	e.Addr(event.AlertAttacker, a.findAddress(roles.Attacker))
+	e.Addr(event.AlertVictim, a.findAddress(roles.Victim))
 	e.Str(event.AlertOutcome, string(roles.Outcome))
-	for key, values := range metadata {
-		e.Strs(e.Name("rule.metadata."+key), values)
+	for _, l := range a.template.labels {
+		e.Strs(e.Name(l.field), l.values)
 	}
+}
+
+func addEndpoint(e *event.Event, end netip.AddrPort, ip, port event.Name) {
+	e.Addr(ip, end.Addr())
+	if end.Port() != 0 {
+		e.Uint(port, uint64(end.Port()))
+	}
+}
+
+// findAddress returns the address of the end that a role names.
+func (a *Decoded) findAddress(role string) netip.Addr {
+	switch a.resolve(role) {
+	case a.srcText:
+		return a.src.Addr()
+	case a.dstText:
+		return a.dst.Addr()
+	}
+	return netip.Addr{}
 }
 
 // severity converts an alert's GB/T 20986 level, where 1 is the worst, to an event's severity, where 4 is the worst. If
@@ -106,13 +101,4 @@ func severity(a *wire.Alert) event.Severity {
 		level = a.Severity + 1
 	}
 	return event.Severity(5 - min(max(level, 1), 4))
-}
-
-func hexString(id []byte) string {
-	const digits = "0123456789abcdef"
-	b := make([]byte, 0, 32)
-	for _, c := range id {
-		b = append(b, digits[c>>4], digits[c&15])
-	}
-	return string(b)
 }

@@ -77,8 +77,7 @@ func TestAnAlertSurvivesTheWay(t *testing.T) {
 	if got.Rule != a.Rule || got.Entity != a.Entity || !reflect.DeepEqual(got.Events, a.Events) || got.Line != a.Line {
 		t.Errorf("%+v", got)
 	}
-	var e event.Event
-	alertcodec.FillEvent(&e, w, "440106", class, r.ID[:])
+	e := decodeEvent(t, r.ID, r.Payload(), class)
 	if e.Severity != event.SeverityHigh || e.Text(event.SourceIP) != "10.1.2.3" ||
 		e.Text(event.ThreatIndicatorName) != "evil.example" || e.Text(event.EventKind) != "alarm" ||
 		e.Text(event.EventID) != got.ID || e.TextOf("rule.metadata.cve") != "2020-1,2020-2" {
@@ -112,20 +111,4 @@ func TestOddTextsFitTheWire(t *testing.T) {
 	if l := alertcodec.ToAPI(w, "440106", r.ID[:]); l.Msg != "bad \uFFFD bytes" || l.SrcIP != "" {
 		t.Errorf("%+v", l)
 	}
-}
-
-func FuzzDecodeAlert(f *testing.F) {
-	_, r, err := alertrecord.Encode(sample(), "440106", "n1", time.Unix(1, 0))
-	if err != nil {
-		f.Fatal(err)
-	}
-	f.Add(r.Payload())
-	f.Fuzz(func(_ *testing.T, b []byte) {
-		if a, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, b); err == nil {
-			alertcodec.ToAPI(a, "440106", nil)
-			var e event.Event
-			alertcodec.FillEvent(&e, a, "440106", 1, nil)
-			e.AppendJSON(nil)
-		}
-	})
 }

@@ -1,6 +1,7 @@
 package alertcodec
 
 import (
+	"encoding/hex"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -68,10 +69,17 @@ func labels(list []*wire.Alert_Label) map[string][]string {
 
 // ToAPI converts an alert to the local API's form, without its position in the ledger.
 func ToAPI(a *wire.Alert, origin string, id []byte) alertview.Alert {
+	out := convertFields(a, origin, id)
+	SetRoles(&out)
+	return out
+}
+
+// convertFields is ToAPI without the roles.
+func convertFields(a *wire.Alert, origin string, id []byte) alertview.Alert {
 	src := endpoint(a.SrcIp, a.SrcPort)
 	dst := endpoint(a.DestIp, a.DestPort)
 	out := alertview.Alert{
-		ID: fmt.Sprintf("%x", id), Origin: origin, Sensor: a.Node,
+		ID: hex.EncodeToString(id), Origin: origin, Sensor: a.Node,
 		Time: timeutil.FromNanos(a.Timestamp), Detected: timeutil.FromNanos(a.Detected),
 		Detector: a.Detector, SID: uint32(a.SignatureId), GID: a.Gid,
 		Rev: a.Rev, Msg: a.Signature, Category: a.Category, Severity: int(a.Severity),
@@ -90,7 +98,5 @@ func ToAPI(a *wire.Alert, origin string, id []byte) alertview.Alert {
 	if dst.IsValid() {
 		out.DestIP = dst.Addr().String()
 	}
-	// Derive the roles of the two endpoints, such as attacker and victim, from the other fields.
-	SetRoles(&out)
 	return out
 }

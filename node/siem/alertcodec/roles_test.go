@@ -34,8 +34,7 @@ func TestRolesTravelOrAreDerived(t *testing.T) {
 			got.Outcome); told != want {
 			t.Errorf("%s: %s, want %s", name, told, want)
 		}
-		var e event.Event
-		alertcodec.FillEvent(&e, sent, "440106", wire.ClassAlert, r.ID[:])
+		e := decodeEvent(t, r.ID, r.Payload(), wire.ClassAlert)
 		if victim := e.Find(event.AlertVictim); victim == nil || e.Address(victim).String() != got.Victim ||
 			e.Text(event.AlertOutcome) != string(got.Outcome) {
 			t.Errorf("%s: as an event %s", name, e.AppendJSON(nil))

@@ -7,15 +7,15 @@ import (
 	"testing/synctest"
 	"time"
 
-	"fengsui/node/siem/records"
+	"fengsui/node/siem/alertfeed/feedtest"
 )
 
 func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
+		l, s := feedtest.New(t), newStore()
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		m := New(l, s, "440106/n1", slog.New(slog.DiscardHandler))
+		m := New(l.Feed.Follow("test", nil), s, "440106/n1", slog.New(slog.DiscardHandler))
 		go m.Run(ctx)
 		expect := func(when string, rows int) {
 			t.Helper()
@@ -27,11 +27,11 @@ func TestAlertsAreGatheredUnlessSomebodyAsks(t *testing.T) {
 			}
 		}
 		expect("at first", 0)
-		l.grow(1)
+		grow(l, 1)
 		expect("right after a commit", 0)
 		<-time.After(batchDelay)
 		expect("a moment later", 3)
-		l.grow(1)
+		grow(l, 1)
 		if asked := time.Now(); !m.IsUpToDate(ctx) || time.Since(asked) > 0 {
 			t.Fatal("a search had to wait")
 		}

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"sync"
 	"sync/atomic"
 	"time"
 
@@ -16,12 +15,13 @@ import (
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/victorialogs"
 )
 
 const (
-	batchAlerts = 1000
+	batchAlerts = 2000
 	// overlapAlerts is how many alerts before the store's newest one are checked again after a restart of the storage
 	// engine. The engine may have lost alerts that it accepted in the seconds before it exited.
 	overlapAlerts    = 20_000
@@ -31,20 +31,9 @@ const (
 	// it is committed, which would compete with the upload of that alert to the parent.
 	batchDelay = 200 * time.Millisecond
 	// catchUpTimeout is how long IsUpToDate waits for the mirror to catch up.
-	catchUpTimeout = 500 * time.Millisecond
+	catchUpTimeout     = 500 * time.Millisecond
+	enginePollInterval = 20 * time.Millisecond
 )
-
-// Ledger is the source of alerts: the site's replicated state. It keeps urgent alerts in one journal and all others in
-// a second. A records.Position therefore holds two positions, one for each journal, and both start at 1.
-type Ledger interface {
-	// Numbered fills b with up to limit alerts, starting at from, and gives each a sequence number that encodes its
-	// position. It leaves out those that arrived before oldest. end reports whether the end of the ledger was reached.
-	Numbered(
-		ctx context.Context, from records.Position, oldest time.Time, b *event.Batch, limit int,
-	) (next records.Position, end bool, err error)
-	EndPosition() (records.Position, error)
-	Watch() <-chan struct{}
-}
 
 // Store is the destination of alerts. Generation changes whenever its storage engine restarts, and is 0 while no engine
 // runs.
@@ -61,32 +50,21 @@ type Mirror struct {
 	// Clock decides which alerts are too old for the store. Set it before Run.
 	Clock *clockguard.Guard
 
-	ledger   Ledger
+	follower *alertfeed.Follower // all alerts before its checkpoint are in the store
 	store    Store
 	node     string // this node's name as "site/node"; only the store's rows with this name are considered
 	log      *slog.Logger
-	flushNow chan struct{} // signalled by IsUpToDate to skip batchDelay
 
 	rechecksRequested atomic.Uint64 // calls of Recheck
 	rechecksDone      atomic.Uint64 // how many of those rechecks have completed
 
-	mu         sync.Mutex
-	position   records.Position // all alerts before this position are in the store
-	generation uint64           // the engine generation to which position applies
-	advanced   chan struct{}    // closed and replaced when position changes
-	lastError  string           // the last error that was logged
+	generation atomic.Uint64 // the engine generation to which the checkpoint applies
+	lastError  string        // the last error that was logged
 }
 
 // New returns a mirror of the ledger in the store of a node.
-func New(from Ledger, to Store, node string, log *slog.Logger) *Mirror {
-	return &Mirror{
-		ledger:   from,
-		store:    to,
-		node:     node,
-		log:      log,
-		flushNow: make(chan struct{}, 1),
-		advanced: make(chan struct{}),
-	}
+func New(from *alertfeed.Follower, to Store, node string, log *slog.Logger) *Mirror {
+	return &Mirror{follower: from, store: to, node: node, log: log}
 }
 
 // Run copies until ctx ends.
@@ -117,19 +95,20 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 	}
 	// A recheck starts at the beginning of both journals.
 	if rechecks != m.rechecksDone.Load() {
-		from = records.Position{1, 1}
+		from = records.Start()
 	}
+	m.follower.SetCheckpoint(from)
+	m.generation.Store(generation)
 	var b, missing event.Batch
 	for m.store.Generation(event.ClassAlert) == generation && m.rechecksRequested.Load() == rechecks &&
 		ctx.Err() == nil {
-		ledgerChanged := m.ledger.Watch()
-		next, atEnd, err := m.ledger.Numbered(ctx, from, m.findOldestAccepted(), &b, batchAlerts)
+		portion, err := m.readEvents(ctx, from, &b)
 		if err != nil {
 			return err
 		}
 		send := &b
 		// The store may already have some of these alerts, so send only the missing ones.
-		if from[0] < storedUpTo[0] || from[1] < storedUpTo[1] {
+		if from.CountUntil(storedUpTo) > 0 {
 			if err := m.findMissing(ctx, &b, &missing); err != nil {
 				return err
 			}
@@ -140,14 +119,34 @@ func (m *Mirror) follow(ctx context.Context, generation uint64) error {
 				return err
 			}
 		}
-		from = next
-		m.setPosition(from, generation)
-		if atEnd {
+		from = portion.Next
+		m.follower.SetCheckpoint(from)
+		if portion.IsLast {
 			m.rechecksDone.Store(rechecks)
-			m.wait(ctx, ledgerChanged)
+			if !m.awaitAlerts(ctx) {
+				b, missing = event.Batch{}, event.Batch{} // an idle mirror holds no buffers
+			}
 		}
 	}
 	return nil
+}
+
+// readEvents fills b with the next alerts. An event's sequence number is the alert's number in the ledger.
+//
+// The store would date an alert today if it is older than the retention. So those that arrived that long ago are left
+// out, and those that were only detected that long ago get the time of their arrival.
+func (m *Mirror) readEvents(ctx context.Context, from records.Position, b *event.Batch) (records.Portion, error) {
+	b.Reset()
+	oldest := m.findOldestAccepted()
+	var e event.Event
+	return m.follower.Read(ctx, records.Span{From: from, Since: oldest, Limit: batchAlerts}, func(a *alertfeed.Alert) {
+		a.FillEvent(&e)
+		e.Sequence = a.Number
+		if e.Ingest < oldest.UnixNano() {
+			e.Ingest = a.Received.UnixNano()
+		}
+		b.Add(&e)
+	})
 }
 
 // findOldestAccepted returns the time from which the store keeps an alert under its own date.
@@ -170,29 +169,15 @@ func (m *Mirror) Recheck(ctx context.Context) error {
 	return nil
 }
 
-// wait blocks until it is time to read the ledger again.
-func (m *Mirror) wait(ctx context.Context, changed <-chan struct{}) {
-	select {
-	case <-ctx.Done():
-	case <-time.After(livenessInterval):
-	case <-changed:
-		select {
-		case <-ctx.Done():
-		case <-m.flushNow:
-		case <-time.After(batchDelay):
-		}
+// awaitAlerts waits until it is time to read again, and reports whether there are new alerts.
+func (m *Mirror) awaitAlerts(ctx context.Context) bool {
+	untilLivenessCheck, cancel := context.WithTimeout(ctx, livenessInterval)
+	defer cancel()
+	if !m.follower.AwaitAlerts(untilLivenessCheck) {
+		return false
 	}
-}
-
-func (m *Mirror) setPosition(at records.Position, generation uint64) {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	if m.position != at || m.generation != generation {
-		m.position = at
-		m.generation = generation
-		close(m.advanced)
-		m.advanced = make(chan struct{})
-	}
+	m.follower.Gather(ctx, batchDelay)
+	return true
 }
 
 // findStart returns the position from which to copy, and the position up to which the store may already have alerts. If
@@ -202,12 +187,12 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
 		return from, storedUpTo, err
 	}
-	end, err := m.ledger.EndPosition()
+	end, err := m.follower.EndPosition()
 	if err != nil {
 		return from, storedUpTo, err
 	}
-	from = records.Position{1, 1}
-	storedUpTo = records.Position{1, 1}
+	from = records.Start()
+	storedUpTo = records.Start()
 	q := victorialogs.Query{
 		// Ask for the highest sequence number stored for this node, in a column named m. Grouping by event.kind gives
 		// one row for each journal. A sequence number encodes both the journal and the position in it.
@@ -282,24 +267,16 @@ func (m *Mirror) findStored(ctx context.Context, ids []string, start, end time.T
 func (m *Mirror) IsUpToDate(ctx context.Context) bool {
 	ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
 	defer cancel()
-	want, err := m.ledger.EndPosition()
-	for err == nil {
-		m.mu.Lock()
-		at := m.position
-		generation := m.generation
-		advanced := m.advanced
-		m.mu.Unlock()
-		sameEngine := generation != 0 && generation == m.store.Generation(event.ClassAlert)
-		caughtUp := at[0] >= want[0] && at[1] >= want[1]
-		if sameEngine && caughtUp {
-			return m.store.Flush(ctx, event.ClassAlert) == nil
-		}
-		task.Signal(m.flushNow)
-		select {
-		case <-ctx.Done():
+	// After the engine has started, the mirror first has to ask it what it holds.
+	for !m.followsRunningEngine() {
+		if !task.Sleep(ctx, enginePollInterval) {
 			return false
-		case <-advanced:
 		}
 	}
-	return false
+	return m.follower.AwaitCaughtUp(ctx) && m.followsRunningEngine() && m.store.Flush(ctx, event.ClassAlert) == nil
+}
+
+func (m *Mirror) followsRunningEngine() bool {
+	generation := m.generation.Load()
+	return generation != 0 && generation == m.store.Generation(event.ClassAlert)
 }

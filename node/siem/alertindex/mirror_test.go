@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"regexp"
 	"slices"
 	"strings"
 	"sync"
@@ -13,61 +12,28 @@ import (
 	"time"
 
 	"fengsui/capture/event"
-	"fengsui/node/siem/records"
+	"fengsui/cascade/wire"
+	"fengsui/node/siem/alertfeed/feedtest"
 	"fengsui/node/storage/victorialogs"
 )
 
-// ledger has alerts in two journals, taken in turns.
-type ledger struct {
-	mu      sync.Mutex
-	ends    records.Position
-	changed chan struct{}
-}
-
-func (l *ledger) grow(n uint64) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.ends[0], l.ends[1] = l.ends[0]+n, l.ends[1]+2*n
-	close(l.changed)
-	l.changed = make(chan struct{})
-}
-
-func (l *ledger) EndPosition() (records.Position, error) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.ends, nil
-}
-
-func (l *ledger) Watch() <-chan struct{} {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.changed
-}
-
-func (l *ledger) Numbered(
-	_ context.Context, from records.Position, _ time.Time, b *event.Batch, most int,
-) (records.Position, bool, error) {
-	ends, _ := l.EndPosition()
-	b.Reset()
-	var e event.Event
-	for class := range from {
-		for ; from[class] < ends[class] && b.Len() < most; from[class]++ {
-			e.Reset("alert", time.Now())
-			e.Sequence = from[class]<<1 | uint64(class)
-			e.Str(event.EventID, fmt.Sprint("id", e.Sequence))
-			b.Add(&e)
-		}
-	}
-	return from, from == ends, nil
+// grow raises n urgent alerts, and twice as many others.
+func grow(l *feedtest.Ledger, n int) {
+	l.Raise(wire.ClassAlarm, n)
+	l.Raise(wire.ClassAlert, 2*n)
 }
 
 // store keeps rows in memory, and loses the newest when it dies.
 type store struct {
-	mu    sync.Mutex
-	life  uint64
-	rows  []uint64
-	asked int // for ids
+	mu       sync.Mutex
+	life     uint64
+	rows     []uint64
+	ids      map[uint64]string // of every row that it has had
+	ingested []int64
+	asked    int // for ids
 }
+
+func newStore() *store { return &store{life: 1, ids: map[uint64]string{}} }
 
 func (s *store) die(lost int) {
 	s.mu.Lock()
@@ -93,6 +59,8 @@ func (s *store) Insert(_ context.Context, _ event.Class, b *event.Batch) error {
 	for i := range b.Len() {
 		b.Event(i, &e)
 		s.rows = append(s.rows, e.Sequence)
+		s.ids[e.Sequence] = strings.Clone(e.Text(event.EventID))
+		s.ingested = append(s.ingested, e.Ingest)
 	}
 	return nil
 }
@@ -116,8 +84,8 @@ func (s *store) Query(_ context.Context, _ event.Class, q victorialogs.Query, sh
 		return nil
 	}
 	s.asked++
-	for _, id := range regexp.MustCompile(`id\d+`).FindAllString(q.Query, -1) {
-		if slices.ContainsFunc(s.rows, func(n uint64) bool { return fmt.Sprint("id", n) == id }) {
+	for _, n := range s.rows {
+		if id := s.ids[n]; strings.Contains(q.Query, id) {
 			if err := show(victorialogs.Row{{Name: "event.id", Text: id}}); err != nil {
 				return err
 			}
@@ -128,10 +96,10 @@ func (s *store) Query(_ context.Context, _ event.Class, q victorialogs.Query, sh
 
 func TestStoreHasEveryAlertOnce(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		l, s := &ledger{ends: records.Position{1, 1}, changed: make(chan struct{})}, &store{life: 1}
-		l.grow(1500)
+		l, s := feedtest.New(t), newStore()
+		grow(l, 1500)
 		ctx, cancel := context.WithCancel(t.Context())
-		m := New(l, s, "440106/n1", slog.New(slog.DiscardHandler))
+		m := New(l.Feed.Follow("test", nil), s, "440106/n1", slog.New(slog.DiscardHandler))
 		ended := make(chan error, 1)
 		go func() { ended <- m.Run(ctx) }()
 		check := func(when string) {
@@ -139,7 +107,7 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 			if !m.IsUpToDate(ctx) {
 				t.Fatalf("%s: the store is behind", when)
 			}
-			ends, _ := l.EndPosition()
+			ends, _ := l.Reader.EndPosition()
 			s.mu.Lock()
 			defer s.mu.Unlock()
 			rows := slices.Clone(s.rows)
@@ -150,7 +118,7 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 			}
 		}
 		check("at first")
-		l.grow(10)
+		grow(l, 10)
 		check("when more came")
 		s.die(700)
 		<-time.After(2 * livenessInterval)
@@ -161,6 +129,24 @@ func TestStoreHasEveryAlertOnce(t *testing.T) {
 		cancel()
 		if err := <-ended; err != nil {
 			t.Error(err)
+		}
+	})
+}
+
+func TestANewStoreGetsNoAlertThatItWouldDateToday(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		l, s := feedtest.New(t), newStore()
+		l.Age = victorialogs.RetentionMin
+		l.Raise(wire.ClassAlert, 2)
+		l.Age = 0
+		l.Raise(wire.ClassAlert, 1, func(a *wire.Alert) { a.Detected -= int64(victorialogs.RetentionMin) })
+		m := New(l.Feed.Follow("test", nil), s, "440106/n1", slog.New(slog.DiscardHandler))
+		go m.Run(t.Context())
+		synctest.Wait()
+		s.mu.Lock()
+		defer s.mu.Unlock()
+		if want := []int64{time.Now().UnixNano()}; !slices.Equal(s.ingested, want) {
+			t.Errorf("the store has alerts that arrived at %v, want only the late one, at %v", s.ingested, want)
 		}
 	})
 }

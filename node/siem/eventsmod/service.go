@@ -3,6 +3,7 @@ package eventsmod
 import (
 	"context"
 	"errors"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
@@ -13,6 +14,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/alertindex"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/eventstore"
@@ -73,8 +75,9 @@ func (m *Module) openEvents() (err error) {
 	// copiers holds one writer for each copy. m.nodes is nil unless the store runs on separate storage nodes.
 	m.Index = &AlertIndex{storageNodes: m.nodes}
 	m.Rollup = alertindex.NewRollup(m.Store, cfg.Node)
-	for _, store := range copies {
-		copyIndex := alertindex.New(m.records.Reader, store, cfg.Node, log)
+	for i, store := range copies {
+		follower := m.records.Feed.Follow(fmt.Sprintf("copy %d of the event store", i+1), alertfeed.Always)
+		copyIndex := alertindex.New(follower, store, cfg.Node, log)
 		copyIndex.Clock = m.Clock
 		m.Index.copiers = append(m.Index.copiers, copyIndex)
 	}

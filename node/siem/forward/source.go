@@ -6,9 +6,12 @@ import (
 	"fmt"
 	"os"
 	"strings"
+	"sync/atomic"
 
 	"fengsui/capture/event"
 	"fengsui/federation/durable"
+	"fengsui/node/siem/alertfeed"
+	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/wal"
 )
 
@@ -43,54 +46,71 @@ func (s *journalSource) Missed() uint64 {
 	return outcomes.Missed
 }
 
-// Alerts reads the alerts in the ledger, the site's replicated database.
-type Alerts interface {
-	// End returns the position after the newest alert.
-	End() (string, error)
-	// Events adds the alerts that follow a position to b, and returns the position after them. It blocks until there
-	// are some.
-	Events(ctx context.Context, after string, b *event.Batch) (string, error)
-}
+// maxBatchAlerts limits the alerts that are sent at once.
+const maxBatchAlerts = 256
 
 // FromLedger returns a Source of the alerts of the whole site and of the sites below. It resumes at the position saved
 // in file, or else starts with the next new alert.
-func FromLedger(from Alerts, file string) Source { return &ledgerSource{from: from, file: file} }
+func FromLedger(from *alertfeed.Follower, file string) Source {
+	return &ledgerSource{follower: from, file: file}
+}
 
 type ledgerSource struct {
-	from     Alerts
+	follower *alertfeed.Follower // its checkpoint is the acknowledged position
 	file     string
-	at, next string // the acknowledged position, and the position after the batch that awaits Ack
+	hasBegun bool
+	portion  records.Portion // of the batch that awaits Ack
+	missed   atomic.Uint64
 }
 
 func (s *ledgerSource) Next(ctx context.Context, b *event.Batch) (err error) {
-	if s.at == "" {
-		s.at, err = s.initialPosition()
+	if !s.hasBegun {
+		from, err := s.loadPosition()
 		if err != nil {
 			return fmt.Errorf("find the resume position for alerts: %w", err)
 		}
+		s.follower.SetCheckpoint(from)
+		s.hasBegun = true
 	}
 	b.Reset()
-	s.next, err = s.from.Events(ctx, s.at, b)
+	if !s.follower.AwaitAlerts(ctx) {
+		return ctx.Err()
+	}
+	var e event.Event
+	span := records.Span{From: s.follower.Checkpoint(), Limit: maxBatchAlerts}
+	s.portion, err = s.follower.Read(ctx, span, func(a *alertfeed.Alert) {
+		a.FillEvent(&e)
+		e.Str(event.Node, a.Origin+"/"+a.Sensor)
+		b.Add(&e)
+	})
 	return err
 }
 
-func (s *ledgerSource) initialPosition() (string, error) {
-	text, err := os.ReadFile(s.file)
-	if !errors.Is(err, os.ErrNotExist) {
-		return strings.TrimSpace(string(text)), err
+func (s *ledgerSource) loadPosition() (records.Position, error) {
+	content, err := os.ReadFile(s.file)
+	text := strings.TrimSpace(string(content))
+	switch {
+	case errors.Is(err, os.ErrNotExist):
+		end, err := s.follower.EndPosition()
+		if err != nil {
+			return end, err
+		}
+		return end, s.savePosition(end)
+	case err != nil || text == "":
+		return records.Start(), err
 	}
-	at, err := s.from.End()
-	if err == nil {
-		err = durable.WriteFile(s.file, []byte(at+"\n"), 0o600)
-	}
-	return at, err
+	return records.ParsePosition(text)
+}
+
+func (s *ledgerSource) savePosition(p records.Position) error {
+	return durable.WriteFile(s.file, []byte(p.String()+"\n"), 0o600)
 }
 
 func (s *ledgerSource) Ack(uint64, uint64) error {
-	s.at = s.next
-	return durable.WriteFile(s.file, []byte(s.at+"\n"), 0o600)
+	s.missed.Add(s.portion.CountMissed())
+	s.follower.SetCheckpoint(s.portion.Next)
+	return s.savePosition(s.portion.Next)
 }
 
-func (s *ledgerSource) Missed() uint64 {
-	return 0 // the ledger does not delete alerts that are recent enough to await forwarding
-}
+// Missed returns the number of alerts that the archive had deleted, or could not read, when their turn came.
+func (s *ledgerSource) Missed() uint64 { return s.missed.Load() }

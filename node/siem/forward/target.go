@@ -26,7 +26,7 @@ var ErrRefused = errors.New("permanently rejected")
 
 // Source provides events in order.
 type Source interface {
-	// Next puts the next events into b. It waits until there are some.
+	// Next waits for the next events, and puts them into b. That may leave b empty, if they turn out to be gone.
 	Next(ctx context.Context, b *event.Batch) error
 	// Ack acknowledges the batch that Next last returned, with the numbers of events delivered and refused. After a
 	// restart, reading resumes after that batch.

@@ -23,7 +23,7 @@ import (
 	"fengsui/internal/chinatime"
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
-	"fengsui/node/siem/records"
+	"fengsui/node/siem/alertfeed/feedtest"
 	"fengsui/node/siem/search"
 	"fengsui/node/siem/searchrule"
 )
@@ -65,8 +65,7 @@ func newSampleSite(t *testing.T, random *rand.Rand) *sampleSite {
 		alerts = append(alerts, journal.Record{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: parts})
 	}
 	reader := newLedger(t, alerts)
-	_, _, err := reader.Numbered(t.Context(), records.Position{1, 1}, time.Time{}, &s.events, len(alerts))
-	check(t, err)
+	s.events = *feedtest.ReadEvents(t, reader)
 	store := startStore(t, map[event.Class]*event.Batch{event.ClassAlert: &s.events, event.ClassLog: &s.events})
 	s.Site = &search.Site{Records: reader, Store: store, Node: testSite + "/n1", Mirror: completeMirror{}}
 	s.runner = newRunner(t, s.Site)

@@ -45,13 +45,10 @@ func (s *shelf) Holds(context.Context, journal.Stream, uint64, journal.Hash) (bo
 	return false, nil
 }
 
-// Damage hides only what is damaged, in both directions, and whoever asks is told how much is missing.
-func TestDamagedRecordsAreMissedAloud(t *testing.T) {
-	s := newSite(t)
-	for n := 1; n <= 25; n += 5 {
-		s.add(t, "440106", count(n, n+4)...)
-	}
-	away := &shelf{damaged: []int{1, 4}}
+// archiveAlerts moves the first run of alerts out of the state.
+func (s *site) archiveAlerts(t *testing.T) *shelf {
+	t.Helper()
+	away := &shelf{}
 	if err := s.View(func(b *bbolt.Bucket) error {
 		page, err := journal.Read(b, wire.ClassAlert, 1, 1<<20)
 		away.entries = page.Entries
@@ -70,6 +67,17 @@ func TestDamagedRecordsAreMissedAloud(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+	return away
+}
+
+// Damage hides only what is damaged, in both directions, and whoever asks is told how much is missing.
+func TestDamagedRecordsAreMissedAloud(t *testing.T) {
+	s := newSite(t)
+	for n := 1; n <= 25; n += 5 {
+		s.add(t, "440106", count(n, n+4)...)
+	}
+	away := s.archiveAlerts(t)
+	away.damaged = []int{1, 4}
 	s.add(t, "440106", 26, 27)
 	r, err := New(Config{Site: "440106", Ledger: s.Handle, Codec: s.codec, Sealer: s.sealer, Archive: away})
 	if err != nil {
@@ -112,9 +120,16 @@ func checkPortions(t *testing.T, r *Reader, want []int, wantLosses int) {
 	for _, backward := range []bool{false, true} {
 		var got []int
 		losses := 0
-		for portion.IsLast = false; !portion.IsLast; losses += len(portion.Losses) {
+		for portion.IsLast = false; !portion.IsLast; losses += len(portion.Gaps) {
 			var err error
-			portion, err = r.ReadPortion(t.Context(), portion.Next, backward, 3, func(a *api.Alert) { got = append(got, int(a.SID)) })
+			span := Span{From: portion.Next, Backward: backward, Limit: 3}
+			portion, err = r.ReadBatches(t.Context(), span, func(e *journal.Entry, first, end int) error {
+				alerts, err := r.DecodeBatch(e)
+				for i := first; i < end; i++ {
+					got = append(got, int(apiAlert(&alerts[i], e, 0).SID))
+				}
+				return err
+			})
 			if err != nil {
 				t.Fatal(err)
 			}
@@ -123,5 +138,22 @@ func checkPortions(t *testing.T, r *Reader, want []int, wantLosses int) {
 		if !slices.Equal(got, want) || losses != wantLosses {
 			t.Errorf("backward %t: got %v and %d losses, want %v and %d", backward, got, losses, want, wantLosses)
 		}
+	}
+}
+
+func TestABatchThatAFullArchiveHasReplacedIsAGap(t *testing.T) {
+	s := newSite(t)
+	s.add(t, "440106", count(1, 5)...)
+	away := s.archiveAlerts(t)
+	batch := away.entries[0]
+	batch.Gap = &journal.Gap{By: "440106", Reason: "the archive is full", At: batch.Received + int64(time.Hour)}
+	r, err := New(Config{Site: "440106", Ledger: s.Handle, Codec: s.codec, Sealer: s.sealer, Archive: away})
+	if err != nil {
+		t.Fatal(err)
+	}
+	portion, err := r.ReadBatches(t.Context(), Span{}, nil)
+	want := []Gap{{Cause: Deleted, Site: "440106", From: batch.ReceivedTime(), To: batch.ReceivedTime(), Count: 5}}
+	if err != nil || !slices.Equal(portion.Gaps, want) {
+		t.Errorf("got the gaps %v and %v, want %v", portion.Gaps, err, want)
 	}
 }

@@ -1,6 +1,9 @@
 // Package records reads the records of a site's ledger. It provides pages and live tails of alerts for the local API,
 // answers to queries, and the counts used to reconcile records between sites.
 //
+// Features that need every alert do not read them here, but follow package alertfeed, which is built on
+// [Reader.ReadBatches].
+//
 // It decrypts batches with the site's key, converts their records to the caller's types, and selects them with a filter
 // of node/storage/eventstore/logsql.
 //

@@ -2,71 +2,26 @@ package records
 
 import (
 	"context"
-	"time"
 
-	"fengsui/capture/event"
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/siem/alertcodec"
-	"fengsui/node/storage/eventstore/logsql"
+	"fengsui/node/storage/archiver"
 )
+
+// Watch returns a channel that is closed when the ledger's journals change.
+func (r *Reader) Watch() <-chan struct{} { return r.cfg.Ledger.Watch() }
 
 // End returns the position after the newest alert.
 func (r *Reader) End() (string, error) {
-	c, err := r.endCursor()
+	c, err := r.EndPosition()
 	return c.String(), err
-}
-
-// Events adds the alerts after a position to b, as events, and returns the position after them. It blocks until there
-// is at least one.
-func (r *Reader) Events(ctx context.Context, after string, b *event.Batch) (next string, err error) {
-	from, err := parseStartCursor(after)
-	if err != nil {
-		return after, err
-	}
-	// The filter "*" matches every alert.
-	all, err := logsql.ParseFilter("*", time.Time{})
-	if err != nil {
-		return after, err
-	}
-	m := matcherOf(all)
-	for {
-		// The ledger is the site's replicated state. It holds the journals, which are logs of records such as alerts.
-		changed := r.cfg.Ledger.Watch()
-		// A walk reads the two alert journals in merged order. One holds the high and critical alerts, and the other
-		// holds the rest. A journal.Entry is a batch of records from one origin site. m.event is a reusable buffer.
-		w := r.walk(from, false /* back */)
-		_, err := w.each(ctx, m.mayMatchBatch, func(e *journal.Entry, _ uint64, rec *journal.Record) error {
-			if a := r.decodeMatching(m, e, rec); a != nil {
-				alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
-				m.event.Str(event.Node, e.Origin.String()+"/"+a.GetNode())
-				b.Add(m.event)
-			}
-			if b.Len() == tailBatchSize {
-				return errStopWalk
-			}
-			return nil
-		})
-		if err != nil {
-			return after, err
-		}
-		from = w.cursor()
-		if b.Len() > 0 {
-			return from.String(), nil
-		}
-		select {
-		case <-ctx.Done():
-			return after, ctx.Err()
-		case <-changed:
-		}
-	}
 }
 
 // AlarmSequence returns a number that grows with every high or critical alert. It returns 0 while the ledger cannot be
 // read.
 func (r *Reader) AlarmSequence() uint64 {
-	c, _ := r.endCursor()
+	c, _ := r.EndPosition()
 	return c[0] // the position in the first alert journal, which holds the high and critical alerts
 }
 
@@ -95,4 +50,32 @@ func (r *Reader) TypeReader(
 			})
 		return w.journals[0].position, err
 	}
+}
+
+// Own calls handle for each record of recordType that this site itself has produced, until handle returns false. It
+// reads the journal of the given class, starting at the position from. It returns the position to continue from.
+func (r *Reader) Own(
+	ctx context.Context,
+	class wire.Class,
+	recordType string,
+	from uint64,
+	handle func(position uint64, payload []byte) bool,
+) (uint64, error) {
+	// A walk is an iterator that normally merges the journals of two classes of records. The second journal is marked
+	// as exhausted here, so that only the given class is read. The field position refers to a journal's next record.
+	w := &walk{r: r, journals: [...]journalState{{class: class, position: from, nextPage: from}, {exhausted: true}}}
+	w.only(archiver.Selection{Origin: r.isOwnSite})
+	// The first callback selects the batches of records to read, and the second receives each of their records.
+	_, err := w.each(ctx, func(e *journal.Entry) bool { return e.Origin == r.cfg.Site },
+		func(_ *journal.Entry, _ uint64, rec *journal.Record) error {
+			// The walk has already moved past rec, so the position of rec is one less.
+			if rec.Type == recordType && !handle(w.journals[0].position-1, rec.Payload()) {
+				return errStopWalk
+			}
+			return nil
+		})
+	if err == nil && w.unreadable > 0 { // continuing would skip the unreadable records permanently
+		err = ErrIncomplete
+	}
+	return w.journals[0].position, err
 }

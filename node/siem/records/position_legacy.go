@@ -14,13 +14,13 @@ const maxLegacyPositionBytes = 96 << 10
 
 // startOf returns the cursor at which a page or a tail begins. For a legacy position that is the start of the journals,
 // and the matcher skips the records already seen.
-func (m *matcher) startOf(after string) (cursor, error) {
+func (m *matcher) startOf(after string) (Position, error) {
 	var isLegacy bool
 	m.skipThrough, isLegacy = parseLegacyPosition(after)
 	if isLegacy {
 		after = ""
 	}
-	return parseStartCursor(after)
+	return parseStartPosition(after)
 }
 
 // parseLegacyPosition parses a position issued by the first release, so that a program that follows the alerts resumes

@@ -5,13 +5,14 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"maps"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"time"
 
 	"fengsui/capture/event"
 	"fengsui/cascade/journal"
-	"fengsui/cascade/wire"
 	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -42,7 +43,11 @@ type Archive interface {
 type Reader struct {
 	cfg        Config
 	unreadable atomic.Uint64
+	decoded    atomic.Uint64
 }
+
+// CountDecoded returns how many alerts have been decoded, for the feed and for queries.
+func (r *Reader) CountDecoded() uint64 { return r.decoded.Load() }
 
 // UnreadableCount returns the number of records that were left out of answers because their files are damaged.
 func (r *Reader) UnreadableCount() uint64 { return r.unreadable.Load() }
@@ -115,10 +120,10 @@ func (m matcher) matchesAll() bool {
 }
 
 // fillRow sets the matcher's row from an alert.
-func (m matcher) fillRow(a *wire.Alert, e *journal.Entry, rec *journal.Record) {
-	alertcodec.FillEvent(m.event, a, e.Origin.String(), e.Class, rec.ID[:])
-	m.row.Set(m.event, e.Origin.String()+"/"+a.GetNode())
-	m.row.Ledger = logsql.LedgerValues{Priority: a.GetSeverity(), GID: a.GetGid(), PacketTime: a.GetTimestamp(), Detected: a.GetDetected()}
+func (m matcher) fillRow(a *alertcodec.Decoded, e *journal.Entry) {
+	a.FillEvent(m.event, e.Origin.String(), e.Class)
+	m.row.Set(m.event, e.Origin.String()+"/"+a.Node())
+	m.row.Ledger = logsql.LedgerValues{Priority: a.Priority(), GID: a.GID(), PacketTime: a.Timestamp, Detected: a.Detected}
 }
 
 // mayMatchBatch reports whether any record of the batch e can match. A batch is ruled out if the client has already
@@ -158,18 +163,16 @@ func (m matcher) inTimeRange(r *journal.Record) bool {
 
 // decodeMatching returns the alert in a record, or nil if the record does not match. Records of unknown types are
 // skipped, because a newer site may send them.
-func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record) *wire.Alert {
+func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record) *alertcodec.Decoded {
 	if !m.inTimeRange(rec) || rec.Type != alertcodec.TypeAlert {
 		return nil
 	}
-	a, err := alertcodec.DecodeAlert(rec.Type, rec.Payload())
-	if err != nil {
-		// The payload was accepted from a child as opaque bytes. One bad payload must not hide the rest.
-		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
+	a := &alertcodec.Decoded{}
+	if !r.decodeRecord(a, e, rec, rec.Payload()) {
 		return nil
 	}
 	if !m.matchesAll() {
-		m.fillRow(a, e, rec)
+		m.fillRow(a, e)
 		if !m.filter.Match(m.row) {
 			return nil
 		}
@@ -177,9 +180,20 @@ func (r *Reader) decodeMatching(m matcher, e *journal.Entry, rec *journal.Record
 	return a
 }
 
-// apiAlert converts a decoded alert to the form of the local API. It leaves Position, the cursor for resuming, empty.
-func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) api.Alert {
-	out := alertcodec.ToAPI(a, e.Origin.String(), rec.ID[:])
+// decodeRecord reports false for a bad payload. A child's are accepted as opaque bytes, and one must not hide the rest.
+func (r *Reader) decodeRecord(a *alertcodec.Decoded, e *journal.Entry, rec *journal.Record, payload []byte) bool {
+	r.decoded.Add(1)
+	err := alertcodec.Decode(a, rec.ID, payload)
+	if err != nil {
+		r.cfg.Logger.Warn("a record cannot be read", "lane", e.Lane.String(), "id", rec.ID.String(), "error", err)
+	}
+	return err == nil
+}
+
+// FillView sets out to the alert with a sequence number in a batch. It leaves Position empty. The metadata is shared
+// with other alerts.
+func FillView(out *api.Alert, a *alertcodec.Decoded, e *journal.Entry, seq uint64) {
+	a.FillView(out, e.Origin.String())
 	// The origin, the epoch and the class identify the record's stream. A new epoch begins when a stream starts over.
 	out.Epoch, out.Class, out.Seq = e.Epoch, e.Class.Word(), seq
 	// ReceivedTime is when this site accepted the batch, and IngestTime is when the origin site did.
@@ -187,17 +201,26 @@ func apiAlert(a *wire.Alert, e *journal.Entry, seq uint64, rec *journal.Record) 
 	if out.Detected.IsZero() {
 		out.Detected = e.IngestTime().UTC()
 	}
+}
+
+// apiAlert is like FillView, but the caller may change the result.
+func apiAlert(a *alertcodec.Decoded, e *journal.Entry, seq uint64) (out api.Alert) {
+	FillView(&out, a, e, seq)
+	out.Metadata = maps.Clone(out.Metadata)
+	for key, values := range out.Metadata {
+		out.Metadata[key] = slices.Clone(values)
+	}
 	return out
 }
 
-// parseStartCursor returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each
+// parseStartPosition returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each
 // class of urgency, and a cursor holds a position in each. Positions start at 1, and an empty after means the start of
 // both journals. The method matcher.startOf wraps this function, and also accepts the legacy format of positions.
-func parseStartCursor(after string) (cursor, error) {
+func parseStartPosition(after string) (Position, error) {
 	if after == "" {
-		return cursor{1, 1}, nil
+		return Start(), nil
 	}
-	c, err := parseCursor(after)
+	c, err := ParsePosition(after)
 	if err != nil {
 		return c, api.Problemf(api.CodeBadRequest, "use a position this site gave", "after: %v", err)
 	}
@@ -213,7 +236,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 		return page, err
 	}
 	// A backward walk needs no start cursor.
-	from := cursor{}
+	from := Position{}
 	if !f.Newest {
 		from, err = m.startOf(f.After)
 		if err != nil {
@@ -223,9 +246,9 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 	walker := r.walk(from, f.Newest).only(m.selection())
 	reachedEnd, err := walker.each(ctx, m.mayMatchBatch, func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 		if a := r.decodeMatching(m, e, rec); a != nil {
-			out := apiAlert(a, e, seq, rec)
+			out := apiAlert(a, e, seq)
 			if !f.Newest {
-				out.Position = walker.cursor().String()
+				out.Position = walker.position().String()
 			}
 			page.Alerts = append(page.Alerts, out)
 		}
@@ -236,7 +259,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 	})
 	page.Unreadable = walker.unreadable
 	if err == nil && !reachedEnd && !f.Newest {
-		page.Next = walker.cursor().String()
+		page.Next = walker.position().String()
 	}
 	return page, err
 }
@@ -271,7 +294,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	})
 	page.Unreadable = walker.unreadable
 	if err == nil && !reachedEnd {
-		page.Next = walker.cursor().String()
+		page.Next = walker.position().String()
 	}
 	return page, err
 }
@@ -285,12 +308,12 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	if err != nil {
 		return err
 	}
-	var from cursor
+	var from Position
 	switch req.After {
 	case "":
-		from, err = r.endCursor()
+		from, err = r.EndPosition()
 	case api.TailStart:
-		from = cursor{1, 1} // the start of both journals
+		from = Start() // the start of both journals
 	default:
 		from, err = m.startOf(req.After)
 	}
@@ -308,8 +331,8 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 		reachedEnd, err := walker.each(ctx, m.mayMatchBatch,
 			func(e *journal.Entry, seq uint64, rec *journal.Record) error {
 				if a := r.decodeMatching(m, e, rec); a != nil {
-					row := apiAlert(a, e, seq, rec)
-					row.Position = walker.cursor().String()
+					row := apiAlert(a, e, seq)
+					row.Position = walker.position().String()
 					out = append(out, row)
 				}
 				if len(out) == tailBatchSize {
@@ -323,7 +346,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 			}
 			return err
 		}
-		from = walker.cursor()
+		from = walker.position()
 		if len(out) > 0 {
 			if err := emit(out); err != nil {
 				return err
@@ -359,7 +382,7 @@ type Found struct {
 	Type    string
 	record  *journal.Record
 	entry   *journal.Entry
-	alert   *wire.Alert
+	alert   *alertcodec.Decoded
 	matcher matcher
 }
 
@@ -389,7 +412,7 @@ func (f *Found) Get(name string) string {
 // filledRow returns the alert as a row, which is reused for the next alert.
 func (f *Found) filledRow() *logsql.Row {
 	if f.matcher.matchesAll() { // otherwise the row was already filled for matching
-		f.matcher.fillRow(f.alert, f.entry, f.record)
+		f.matcher.fillRow(f.alert, f.entry)
 	}
 	return f.matcher.row
 }
@@ -415,7 +438,7 @@ func (r *Reader) search(
 	recordsRead := 0
 	selection := m.selection()
 	selection.Origin = isOrigin
-	walker := r.walk(cursor{}, true /* back */).only(selection)
+	walker := r.walk(Position{}, true /* back */).only(selection)
 	shouldRead := func(e *journal.Entry) bool { return wanted(e) && m.mayMatchBatch(e) }
 	_, err = walker.each(ctx, shouldRead,
 		func(e *journal.Entry, _ uint64, rec *journal.Record) error {

@@ -340,14 +340,14 @@ func TestEmptyLedger(t *testing.T) {
 }
 
 func FuzzPosition(f *testing.F) {
-	f.Add(cursor{1, 1 << 40}.String())
+	f.Add(Position{1, 1 << 40}.String())
 	f.Add("")
 	f.Fuzz(func(t *testing.T, s string) {
-		c, err := parseCursor(s)
+		c, err := ParsePosition(s)
 		if err != nil {
 			return
 		}
-		if again, err := parseCursor(c.String()); err != nil || again != c {
+		if again, err := ParsePosition(c.String()); err != nil || again != c {
 			t.Fatalf("%v does not survive: %v", c, err)
 		}
 	})

@@ -25,12 +25,14 @@ const pageBytes = 256 << 10
 func (r *Reader) readPage(
 	ctx context.Context, class wire.Class, position uint64, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
-	return r.readSelectedPage(ctx, class, position, backward, nil)
+	return r.readSelectedPage(ctx, class, position, backward, nil, func(*journal.Run) {})
 }
 
 // readSelectedPage is like readPage. With a selection, it reads the archive as archiver.Manager.Select does.
+// It calls noteRun for each run that it finds moved to the archive, or expired.
 func (r *Reader) readSelectedPage(
 	ctx context.Context, class wire.Class, position uint64, backward bool, selection *archiver.Selection,
+	noteRun func(*journal.Run),
 ) (list []*journal.Entry, next uint64, end bool, err error) {
 	read := journal.Read
 	if backward {
@@ -52,6 +54,7 @@ func (r *Reader) readSelectedPage(
 		if run == nil {
 			return page.Entries, page.Next, page.End, nil
 		}
+		noteRun(run)
 		if !run.Expired {
 			list, err = r.readArchived(ctx, run, page.Next, backward, selection)
 		}
@@ -110,9 +113,8 @@ func (r *Reader) readArchived(
 	return list, nil
 }
 
-// endCursor returns the cursor after the newest records. A cursor holds one position for each of the journals that
-// contain alerts.
-func (r *Reader) endCursor() (c cursor, err error) {
+// EndPosition returns the position after the newest alerts.
+func (r *Reader) EndPosition() (c Position, err error) {
 	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
 		for i, class := range alertClasses {
 			state, err := journal.ClassOf(b, class)
@@ -248,12 +250,4 @@ func (r *Reader) findRetainedEnd(class wire.Class) (position uint64, err error) 
 		return err
 	})
 	return position, err
-}
-
-func (r *Reader) listRuns(class wire.Class) (runs []*journal.Run, err error) {
-	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
-		runs, err = journal.Runs(b, class, 0)
-		return err
-	})
-	return runs, err
 }

@@ -31,10 +31,19 @@ type walk struct {
 	selection  archiver.Selection
 	unreadable uint64 // records skipped because their file is damaged
 
-	onGap func(*journal.Entry) // may be nil
+	onGap   func(*journal.Entry) // may be nil
+	skipped []skippedRange
 }
 
-func (r *Reader) walk(c cursor, backward bool) *walk {
+// skippedRange holds the positions of a run that a walk has found expired or damaged.
+type skippedRange struct {
+	journalIndex int
+	first, end   uint64
+	run          *journal.Run
+	cause        GapCause
+}
+
+func (r *Reader) walk(c Position, backward bool) *walk {
 	w := &walk{r: r, backward: backward}
 	for i, class := range alertClasses {
 		w.journals[i] = journalState{class: class, position: c[i], nextPage: c[i]}
@@ -48,8 +57,8 @@ func (w *walk) only(selection archiver.Selection) *walk {
 	return w
 }
 
-// cursor returns the positions from which a later walk can continue.
-func (w *walk) cursor() (c cursor) {
+// position returns the positions from which a later walk can continue.
+func (w *walk) position() (c Position) {
 	for i := range w.journals {
 		c[i] = w.journals[i].position
 	}
@@ -68,18 +77,8 @@ func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) 
 		for i := range w.journals {
 			state := &w.journals[i]
 			for len(state.buffered) == 0 && !state.exhausted {
-				list, next, end, err := w.r.readSelectedPage(ctx, state.class, state.nextPage, w.backward, &w.selection)
-				if w.skipUnreadable(state, err) {
-					continue
-				}
-				if err != nil {
+				if err := w.fillBuffer(ctx, i); err != nil {
 					return nil, nil, err
-				}
-				state.buffered = list
-				state.nextPage = next
-				state.exhausted = end
-				if len(list) == 0 && !w.backward {
-					state.position = max(state.position, next) // the records in between were passed over
 				}
 			}
 			if len(state.buffered) > 0 && (chosen == nil || w.before(state.buffered[0], chosen.buffered[0])) {
@@ -101,13 +100,36 @@ func (w *walk) next(ctx context.Context) (*journalState, *journal.Entry, error) 
 	}
 }
 
-// skipUnreadable advances past the records that err reports as unreadable, and reports whether it did. The records are
-// counted, so that the caller can report an incomplete result.
-func (w *walk) skipUnreadable(state *journalState, err error) bool {
-	var unreadable *journal.UnreadableError
-	if !errors.As(err, &unreadable) {
-		return false
+// fillBuffer reads the next page of one journal.
+func (w *walk) fillBuffer(ctx context.Context, journalIndex int) error {
+	state := &w.journals[journalIndex]
+	var lastRun *journal.Run
+	noteRun := func(run *journal.Run) {
+		lastRun = run
+		if run.Expired {
+			w.skipped = append(w.skipped, skippedRange{journalIndex, run.First, run.End(), run, Deleted})
+		}
 	}
+	list, next, end, err := w.r.readSelectedPage(ctx, state.class, state.nextPage, w.backward, &w.selection, noteRun)
+	if damage, ok := errors.AsType[*journal.UnreadableError](err); ok && lastRun != nil {
+		w.skipped = append(w.skipped, skippedRange{journalIndex, damage.First, damage.End, lastRun, Damaged})
+		w.skipUnreadable(state, damage, err)
+		return nil
+	}
+	if err != nil {
+		return err
+	}
+	state.buffered = list
+	state.nextPage = next
+	state.exhausted = end
+	if len(list) == 0 && !w.backward {
+		state.position = max(state.position, next) // the records in between were passed over
+	}
+	return nil
+}
+
+// skipUnreadable advances past damaged records. They are counted, so that the caller can report an incomplete result.
+func (w *walk) skipUnreadable(state *journalState, unreadable *journal.UnreadableError, err error) {
 	state.nextPage = unreadable.End
 	if w.backward {
 		state.nextPage = unreadable.First
@@ -118,7 +140,6 @@ func (w *walk) skipUnreadable(state *journalState, err error) bool {
 	w.r.unreadable.Add(unreadable.End - unreadable.First)
 	w.r.cfg.Logger.Error("records cannot be read and are left out of an answer", "class", state.class.Word(),
 		"error", err)
-	return true
 }
 
 // before reports whether a comes before b in the direction of the walk.
@@ -166,8 +187,7 @@ func (w *walk) each(
 		records, err := w.r.cfg.Codec.Records(e, w.r.cfg.Sealer)
 		if err != nil {
 			// One batch that cannot be read must not hide the rest.
-			w.r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
-				"records", e.Records, "error", err)
+			w.r.logUnreadableBatch(e, err)
 			state.advancePast(e, w.backward)
 			continue
 		}
@@ -193,4 +213,9 @@ func (w *walk) each(
 			}
 		}
 	}
+}
+
+func (r *Reader) logUnreadableBatch(e *journal.Entry, err error) {
+	r.cfg.Logger.Error("a batch cannot be read", "lane", e.Lane.String(), "first", e.First,
+		"records", e.Records, "error", err)
 }

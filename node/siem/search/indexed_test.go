@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/alertfeed/feedtest"
 	"fengsui/node/siem/records"
 )
 
@@ -46,9 +47,8 @@ func newBusyCounty(t *testing.T, start time.Time, change func(*event.Event) (kee
 		}
 	}
 	s := &Site{Records: newLedgerWith(t, county, alerts), Store: runStore(t, node), Node: node, Mirror: completeMirror{}}
-	var all, kept event.Batch
-	_, _, err := s.Records.Numbered(t.Context(), records.Position{1, 1}, time.Time{}, &all, len(alerts))
-	must(t, err)
+	all := feedtest.ReadEvents(t, s.Records)
+	var kept event.Batch
 	var e event.Event
 	for i := range all.Len() {
 		if all.Event(i, &e); change(&e) {

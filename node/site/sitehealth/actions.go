@@ -34,6 +34,7 @@ const (
 var explainedBy = map[string][]string{
 	causeOffline:    {causeNoQuorum, causeDisk, Ledger, KeyRefused},
 	Jobs:            {causeNoQuorum, causeDisk, Ledger},
+	Followers:       {causeNoQuorum, causeDisk, Ledger},
 	PoliciesOverdue: {causeNoQuorum, causeDisk, Ledger, causeOldRelease},
 	causeBacklog:    {causeNoQuorum, Ledger, causeOldRelease},
 	NodeDown:        {causeNoQuorum},

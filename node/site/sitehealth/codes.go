@@ -42,6 +42,7 @@ const (
 	CaptureWaiting     Code = "capture.waiting"
 	CaptureImpaired    Code = "capture.impaired"
 	JobFailing         Code = "jobs.failing"
+	FollowerLags       Code = "followers.lag"
 )
 
 // These codes concern backups.

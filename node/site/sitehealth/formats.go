@@ -32,6 +32,7 @@ var formats = map[Code]string{
 	CaptureWaiting:        "%s: %v",
 	CaptureImpaired:       "%v",
 	JobFailing:            "a background job keeps failing (%v): %v",
+	FollowerLags:          "alerts wait for %v: %d",
 	BackupFailed:          "the planned backup has failed: %s",
 	BackupTrialLacksSpace: "the last backup was not restored on trial: %s",
 	BackupUntried:         "the last backup was not restored on trial: %s",

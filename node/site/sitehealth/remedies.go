@@ -101,6 +101,10 @@ var remedies = map[string]api.Wording{
 		ZH: "执行 fengsui node status --site 站点代码，查看失败的任务和原因；原因排除后任务会自动恢复",
 		EN: "see the job and its error with fengsui node status --site CODE; it recovers once the cause is removed",
 	},
+	Followers: {
+		ZH: "告警激增或重启之后会自行赶上；若持续存在，执行 fengsui node status --site 站点代码 查看原因",
+		EN: "it catches up after a flood or a restart; if it does not, see why with fengsui node status --site CODE",
+	},
 	"parts": {
 		ZH: "执行 fengsui node status --site 站点代码，查看出错的服务和原因；服务会自动重启",
 		EN: "see the service and its error with fengsui node status --site CODE; it restarts by itself",

@@ -19,6 +19,7 @@ const (
 	BlockLists = "block lists"
 	Firewall   = "enforcement"
 	Jobs       = "jobs"
+	Followers  = "followers"
 	Keys       = "keys"
 	KeyRefused = "key_refused"
 	NodeDown   = "node_down"

@@ -22,6 +22,7 @@ var titles = map[string]api.Wording{
 	BlockLists:         {ZH: "无法执行封禁名单", EN: "cannot block"},
 	Firewall:           {ZH: "防火墙故障", EN: "firewall fault"},
 	Jobs:               {ZH: "后台任务持续失败", EN: "a background job keeps failing"},
+	Followers:          {ZH: "告警处理滞后", EN: "alerts wait to be processed"},
 	Keys:               {ZH: "站点密钥尚未更换", EN: "site key not replaced yet"},
 	KeyRefused:         {ZH: "使用已更换的密钥连接，已被拒绝", EN: "connects with a replaced key"},
 	NodeDown:           {ZH: "节点停机", EN: "node down"},

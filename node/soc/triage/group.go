@@ -3,8 +3,8 @@ package triage
 import (
 	"cmp"
 	"encoding/hex"
-	"fmt"
 	"math/bits"
+	"strconv"
 	"strings"
 	"time"
 
@@ -116,8 +116,24 @@ type Digest [hashBytes]byte
 
 // ComputeDigest returns the digest of a group's key.
 func (k *GroupKey) ComputeDigest() Digest {
-	sum := gmcrypto.SM3(fmt.Appendf(nil, "%q%q%q%q%q%q", k.Detector, k.Rule, k.Indicator, k.Entity, k.Source, k.Target))
+	quoted := make([]byte, 0, 128)
+	for _, text := range [...]string{k.Detector, k.Rule, k.Indicator, k.Entity, k.Source, k.Target} {
+		quoted = appendQuoted(quoted, text)
+	}
+	sum := gmcrypto.SM3(quoted)
 	return Digest(sum[:hashBytes])
+}
+
+// appendQuoted is strconv.AppendQuote, and several times faster for texts that need no escapes.
+func appendQuoted(b []byte, text string) []byte {
+	for i := range len(text) {
+		if c := text[i]; c < ' ' || c > '~' || c == '"' || c == '\\' {
+			return strconv.AppendQuote(b, text)
+		}
+	}
+	b = append(b, '"')
+	b = append(b, text...)
+	return append(b, '"')
 }
 
 // NewID returns the ID of a site's group on the day of at.

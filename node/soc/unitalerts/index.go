@@ -41,8 +41,8 @@ type Source interface {
 	// Next calls yield for each of the next alerts that were received after since, and stops after about limit alerts.
 	// complete reports that there are no more for now.
 	Next(ctx context.Context, since time.Time, limit int, yield func(*api.Alert)) (complete bool, err error)
-	// Unread returns the number of records that were skipped because their files are damaged.
-	Unread() uint64
+	// CountDamaged returns the number of alerts that were skipped because they cannot be read.
+	CountDamaged() uint64
 }
 
 // Config configures an Index. Ownership returns the directory's current assignment of addresses to units. All fields
@@ -88,6 +88,13 @@ func (in *Index) Usage() (bytes int64, evicted uint64) {
 	return int64(in.store.usedBytes), in.store.evicted
 }
 
+// HasUnits reports whether the site has units. Without any, the index reads no alerts.
+func (in *Index) HasUnits() bool {
+	in.mu.RLock()
+	defer in.mu.RUnlock()
+	return in.store.ownership != nil && !in.store.ownership.IsEmpty()
+}
+
 // Bytes is about how much memory the index takes.
 func (in *Index) Bytes() uint64 {
 	in.mu.RLock()
@@ -109,7 +116,7 @@ func (in *Index) Run(ctx context.Context) error {
 		failing = err != nil
 
 		in.mu.Lock()
-		in.incomplete = failing || in.source.Unread() > 0
+		in.incomplete = failing || in.source.CountDamaged() > 0
 		in.mu.Unlock()
 		close(done)
 		in.awaitWork(ctx, changed)

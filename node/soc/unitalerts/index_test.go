@@ -45,7 +45,7 @@ func (r *reader) Next(_ context.Context, _ time.Time, _ int, take func(*api.Aler
 	return r.site.err == nil, r.site.err
 }
 
-func (r *reader) Unread() uint64 {
+func (r *reader) CountDamaged() uint64 {
 	r.site.mu.Lock()
 	defer r.site.mu.Unlock()
 	return r.site.unread

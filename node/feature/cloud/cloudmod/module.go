@@ -15,6 +15,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
@@ -61,9 +62,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	const alertBatchSize = 100_000 // alerts read per call, while the caller waits
-	// The sweep is a cursor over the stored alerts. Each call of Next continues where the previous one stopped, and
-	// reports whether all alerts have now been read.
-	sweep := m.records.Reader.Sweep()
+	sweep := &alertfeed.Sweep{Follower: m.records.Feed.Follow("the posture of clouds", nil)}
 	// Observations is the replicated store for observed data, and Docs is the store for users' decisions. AddSightings
 	// reports the machines that were seen in a cloud to the asset inventory.
 	m.svc = cloud.New(cloud.Config{

@@ -21,6 +21,7 @@ import (
 	"fengsui/node/siem/detection/detectionmod"
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/siem/masking/maskingmod"
+	"fengsui/node/siem/records"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/policy/policymod"
@@ -114,7 +115,7 @@ func (m *Module) open(h *module.Host) error {
 		Raise:        m.Alerts.Raise,
 		WaitApplied:  m.WaitApplied,
 		WatchLedger:  m.records.Reader.Watch,
-		NewFeed:      m.newFeed,
+		NewFeed:      m.followAlerts(),
 		Directories:  m.listDirectories,
 		EachOpenCase: m.eachOpenCase,
 		Locate:       m.locate,
@@ -153,12 +154,17 @@ func (m *Module) open(h *module.Host) error {
 	return nil
 }
 
-// newFeed returns a feed of stored alerts that leaves out the sites for which skip returns true.
-func (m *Module) newFeed(skip func(identity.Site) bool) compromise.AlertFeed {
-	feed := m.triage.AlertFeed()
-	feed.BacklogMax = maxBacklog
-	feed.SkipOrigin = skip
-	return feed
+// followAlerts returns the function that starts each term's reading of alerts. It leaves out the sites for which skip
+// returns true.
+func (m *Module) followAlerts() func(skip func(identity.Site) bool) compromise.AlertFeed {
+	follower := m.records.Feed.Follow("the verdicts on hosts", m.Jobs.IsLeader)
+	return func(skip func(identity.Site) bool) compromise.AlertFeed {
+		follower.SetCheckpoint(records.Start())
+		feed := m.triage.NewFeed(follower)
+		feed.BacklogMax = maxBacklog
+		feed.SkipOrigin = skip
+		return feed
+	}
 }
 
 func (m *Module) listSites() (map[identity.Site]bool, error) {

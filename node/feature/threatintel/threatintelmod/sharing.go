@@ -2,19 +2,20 @@ package threatintelmod
 
 import (
 	"context"
-	"errors"
 	"fmt"
+	"math"
 	"time"
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/privacy"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage/grouping"
 	"fengsui/node/storage/ingest"
@@ -30,7 +31,7 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 		Policies:  intelCfg.Documents,
 		Logger:    intelCfg.Logger,
 		Intel:     m.Service,
-		Ledger:    sharingLedger{m},
+		Ledger:    sharingLedger{m, m.records.Feed.Follow("the sharing of intelligence", m.Jobs.IsLeader)},
 		Triage:    m.triage.Service.Service,
 		Signer:    m.Signer(),
 		Trust:     m.Cred.Trust,
@@ -68,7 +69,10 @@ func (m *Module) run(ctx context.Context) error {
 }
 
 // sharingLedger implements sharing.Ledger on top of this site's ledger.
-type sharingLedger struct{ m *Module }
+type sharingLedger struct {
+	m        *Module
+	follower *alertfeed.Follower
+}
 
 func (l sharingLedger) Watch() <-chan struct{} { return l.m.records.Reader.Watch() }
 
@@ -105,49 +109,40 @@ func (l sharingLedger) Append(ctx context.Context, class wire.Class, bodies [][]
 // positive, it skips all but the newest limit positions. It reads only high and critical alerts, so a mere connection
 // to a honeypot is not a finding.
 func (l sharingLedger) Findings(ctx context.Context, from, limit uint64, emit func(sharing.Finding)) (uint64, error) {
-	reader := l.m.records.Reader
-	// Alarms are the high and critical alerts. They have a journal of their own, and end is its current end position.
-	end := reader.AlarmSequence()
-	// Positions start at 1.
-	from = max(from, 1)
-	if limit > 0 && end > from+limit {
-		from = end - limit
+	end, err := l.follower.EndPosition()
+	if err != nil {
+		return from, err
 	}
-	if from >= end {
-		return from, nil
+	// The urgent alerts have the first journal. The other one counts as read, however long it grows.
+	position := records.Position{max(from, 1), math.MaxUint64}
+	if limit > 0 && end[0] > position[0]+limit {
+		position[0] = end[0] - limit
 	}
-	// Own reads only the records that originate at this site, until the callback returns false.
-	next, err := reader.Own(ctx, wire.ClassAlarm, alertcodec.TypeAlert, from,
-		func(position uint64, payload []byte) bool {
-			if finding, ok := l.decodeFinding(payload); ok {
+	// Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
+	if unread := position.CountUntil(end); unread > 0 {
+		var portion records.Portion
+		span := records.Span{From: position, Limit: int(unread), OnlyOwn: true, OnlyUrgent: true}
+		portion, err = l.follower.Read(ctx, span, func(a *alertfeed.Alert) {
+			if finding, ok := convertFinding(&a.Alert); ok {
 				emit(finding)
 			}
-			// Stop at the end that was read above, so that a flood of alerts does not keep the other work waiting.
-			return position < end
 		})
-	// the reader has already reported the damaged file that made the read incomplete
-	if errors.Is(err, records.ErrIncomplete) {
-		err = nil
+		position = portion.Next
 	}
-	return next, err
+	l.follower.SetCheckpoint(position)
+	return position[0], err
 }
 
-// decodeFinding decodes an alert, and reports whether it is a finding that may be shared.
-func (l sharingLedger) decodeFinding(payload []byte) (sharing.Finding, bool) {
-	decoded, err := alertcodec.DecodeAlert(alertcodec.TypeAlert, payload)
+// convertFinding reports whether an alert is a finding that may be shared.
+func convertFinding(a *api.Alert) (sharing.Finding, bool) {
 	// The basis is the kind of evidence that a detector provides. It is empty for detectors whose alerts are not
-	// shared.
-	basis := sharing.BasisOf(decoded.GetDetector())
-	if err != nil || basis == "" {
-		return sharing.Finding{}, false
-	}
-	a := alertcodec.ToAPI(decoded, l.m.Site.String(), nil)
-	// A file is shared only if it is malicious, which is severity 1, and not if it is just suspicious.
-	if basis == sharing.BasisFile && a.Severity != 1 {
+	// shared. A file is shared only if it is malicious, which is severity 1, and not if it is just suspicious.
+	basis := sharing.BasisOf(a.Detector)
+	if basis == "" || basis == sharing.BasisFile && a.Severity != 1 {
 		return sharing.Finding{}, false
 	}
 	// A finding is described as an alert group, here one made from this single alert.
-	finding := sharing.Finding{Group: *grouping.FromAlert(&a)}
+	finding := sharing.Finding{Group: *grouping.FromAlert(a)}
 	if families := a.Metadata["malware_family"]; len(families) > 0 {
 		finding.Family = families[0]
 	}

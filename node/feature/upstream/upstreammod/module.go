@@ -9,6 +9,7 @@ import (
 	"fengsui/node/feature/platformdata/platformdatamod"
 	"fengsui/node/feature/upstream"
 	"fengsui/node/infra/lifecycle"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
 	"fengsui/node/siem/records/recordsmod"
@@ -43,7 +44,11 @@ func (m *Module) Spec() module.Spec {
 	return module.Spec{Name: "platform above", Routes: m.routes, Commands: commands, Open: m.open}
 }
 
+// alertUpload names the upload of alerts in health.
+const alertUpload = "the upload to the platform above"
+
 func (m *Module) open(h *module.Host) error {
+	follower := m.records.Feed.Follow(alertUpload, func() bool { return m.svc.IsUploadingAlerts() })
 	m.svc = upstream.New(upstream.Config{
 		Site:           h.Site,
 		Product:        "fengsui " + h.Version,
@@ -52,7 +57,7 @@ func (m *Module) open(h *module.Host) error {
 		Logger:         h.Log.With("part", "upstream"),
 		Jobs:           h.Jobs,
 		Mask:           m.data.Mask,
-		Alerts:         m.records.Reader,
+		Alerts:         follower,
 		Items:          m.data.Site.Items,
 		Query:          m.search.QueryForPlatformAbove,
 		IssuePolicy:    m.issuePolicy,
@@ -70,6 +75,7 @@ func (m *Module) open(h *module.Host) error {
 		Run:    m.svc.Run,
 		Why:    "it reads the ledger and the cases, and answers queries",
 	})
+	h.Limits.WatchFixed(func() []limits.Fixed { return []limits.Fixed{{Name: alertUpload, Lost: m.svc.CountMissedAlerts()}} })
 	h.Health.AddProblems("upstream", m.checkHealth)
 	return nil
 }

@@ -45,6 +45,7 @@ func (m *Module) open(h *module.Host) error {
 		Why:    "it reads the journal and the ledger",
 	})
 	m.registerMetrics()
+	m.watchMissed()
 	m.Health.AddProblems("share", m.checkHealth)
 	return nil
 }

@@ -15,8 +15,10 @@ import (
 	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/config"
+	"fengsui/node/infra/limits"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/infra/telemetry"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/forward"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/eventstore/logsql"
@@ -80,8 +82,8 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 			s, err = forward.FromJournal(m.events.Journal, c.Name, class)
 		} else {
 			// The file stores the position at which forwarding resumes.
-			s = forward.FromLedger(m.records.Reader,
-				filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts"))
+			file := filepath.Join(m.Config.Data, format.EventsDir, "share-"+c.Name+".alerts")
+			s = forward.FromLedger(m.records.Feed.Follow(nameForwarding(c.Name), alertfeed.Always), file)
 		}
 		if err != nil {
 			return nil, err
@@ -208,4 +210,17 @@ func (m *Module) checkHealth(context.Context) []telemetry.Problem {
 		}
 	}
 	return nil
+}
+
+func nameForwarding(target string) string { return fmt.Sprintf("forwarding to %s", target) }
+
+// watchMissed shows in health what the targets miss from now on.
+func (m *Module) watchMissed() {
+	atStart := m.ShareStatus() // the journal of events remembers its earlier losses
+	m.Limits.WatchFixed(func() (list []limits.Fixed) {
+		for i, s := range m.ShareStatus() {
+			list = append(list, limits.Fixed{Name: nameForwarding(s.Name), Lost: s.Missed - min(s.Missed, atStart[i].Missed)})
+		}
+		return list
+	})
 }

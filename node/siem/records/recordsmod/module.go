@@ -9,6 +9,7 @@ import (
 	"fengsui/node/module"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/alertcodec/alertrecord"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records"
 	"fengsui/node/site/thirdparty/thirdpartymod"
@@ -22,6 +23,7 @@ type Module struct {
 	masking *maskingmod.Module
 
 	Reader *records.Reader
+	Feed   *alertfeed.Feed
 }
 
 // New returns the module, not yet open. It also gives platforms, the module for third-party platforms, the function
@@ -41,6 +43,7 @@ func (m *Module) open(h *module.Host) error {
 	if err := m.openReaders(); err != nil {
 		return err
 	}
+	m.openFeed()
 	m.registerMetrics()
 	return nil
 }

@@ -9,6 +9,7 @@ import (
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/infra/limits"
 	"fengsui/node/module"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/search"
 	"fengsui/node/site/policy/policymod"
@@ -43,12 +44,13 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	// A sweep reads the stored alerts in batches. Sweep covers all sites, and SweepOwn covers only this site.
-	m.svc = dashboard.New(m.records.Reader.Sweep().Next)
+	lastHour := &alertfeed.Sweep{Follower: m.records.Feed.Follow("the home page", nil)}
+	m.svc = dashboard.New(lastHour.Next)
+	ofUnits := m.records.Feed.Follow("the alert lists of units", func() bool { return m.unitAlerts.HasUnits() })
 	m.unitAlerts = unitalerts.New(unitalerts.Config{
 		// Different sites use the same private addresses, so only this site's own alerts can be attributed to its
 		// units.
-		NewSource: func() unitalerts.Source { return m.records.Reader.SweepOwn() },
+		NewSource: func() unitalerts.Source { return &alertfeed.Sweep{Follower: ofUnits, OnlyOwn: true} },
 		Watch:     m.records.Reader.Watch,
 		Ownership: m.dispatch.Service.Ownership,
 		Logger:    m.Log.With("part", "unit alerts"),

@@ -19,7 +19,9 @@ import (
 	"fengsui/node/infra/limits"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases"
@@ -37,6 +39,7 @@ import (
 type Module struct {
 	*module.Host
 	tree     *tree.Tree
+	records  *recordsmod.Module
 	blocks   *blockingmod.Module
 	search   *searchmod.Module
 	dispatch *dispatchmod.Module
@@ -46,6 +49,7 @@ type Module struct {
 	Hooks Hooks
 
 	svc       *report.Service
+	follower  *alertfeed.Follower // of the daily totals
 	scheduler *report.Scheduler
 }
 
@@ -81,10 +85,12 @@ type Risk interface {
 
 // New returns the module, not yet open.
 func New(
-	tree *tree.Tree, blocks *blockingmod.Module, search *searchmod.Module, dispatch *dispatchmod.Module,
-	triage *triagemod.Module, cases *casesmod.Module,
+	tree *tree.Tree, records *recordsmod.Module, blocks *blockingmod.Module, search *searchmod.Module,
+	dispatch *dispatchmod.Module, triage *triagemod.Module, cases *casesmod.Module,
 ) *Module {
-	return &Module{tree: tree, blocks: blocks, search: search, dispatch: dispatch, triage: triage, cases: cases}
+	return &Module{
+		tree: tree, records: records, blocks: blocks, search: search, dispatch: dispatch, triage: triage, cases: cases,
+	}
 }
 
 // Spec implements module.Module.

@@ -7,6 +7,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/strutil"
 	"fengsui/node/api/alertview"
 	"fengsui/node/soc/alertkind"
@@ -23,16 +24,17 @@ type Alert struct {
 	Sequence uint64
 	At       time.Time // the time under which the search finds it
 	Unit     string
-	Group    *triage.Group // holds only this alert
+	Group    *triage.Group // holds only this alert, and may be reused for the next one
 }
 
-// NewAlert converts an alert. Like the event store, it replaces a time that is in the future or beyond the retention.
-func NewAlert(a *alertview.Alert, retention time.Duration) Alert {
+// NewAlert converts an alert, and overwrites g with its group. Like the event store, it replaces a time that is in the
+// future or beyond the retention.
+func NewAlert(a *alertview.Alert, retention time.Duration, g *triage.Group) Alert {
 	at := a.When()
 	if age := a.Detected.Sub(at); age < -time.Hour || age > max(retention-24*time.Hour, 24*time.Hour) {
 		at = a.Detected
 	}
-	g := grouping.FromAlert(a)
+	grouping.Fill(g, a)
 	// A site whose clock is wrong by years must not put its alerts where no report looks.
 	if a.Received.Sub(a.Detected).Abs() > Retention {
 		at = a.Received
@@ -40,6 +42,36 @@ func NewAlert(a *alertview.Alert, retention time.Duration) Alert {
 		g.Last = at
 	}
 	return Alert{Stream: Stream{Epoch: a.Epoch, Class: a.Class}, Sequence: a.Seq, At: at, Unit: a.Unit, Group: g}
+}
+
+// countedAlert is the part of an alert that counts need. The alert and its group have different days if it comes from
+// an old log.
+type countedAlert struct {
+	site            identity.Site
+	stream          Stream
+	sequence        uint64
+	day, groupDay   Day
+	hour            uint8
+	isAboutPlatform bool
+	category, unit  string
+	group           group
+}
+
+func newCountedAlert(a *Alert) countedAlert {
+	day := DayOf(a.At)
+	groupDay := DayOf(a.Group.Last)
+	return countedAlert{
+		site:            a.Group.Origin,
+		stream:          a.Stream,
+		sequence:        a.Sequence,
+		day:             day,
+		groupDay:        groupDay,
+		hour:            uint8(a.At.Sub(day.Start()) / time.Hour),
+		isAboutPlatform: isAboutPlatform(a.Group),
+		category:        strutil.Shorten(a.Group.Category, maxTextBytes),
+		unit:            strutil.Shorten(a.Unit, maxTextBytes),
+		group:           newGroup(a.Group, groupDay.Start()),
+	}
 }
 
 // isAboutPlatform reports whether a node can raise an alert without any input: about its sources and state, its

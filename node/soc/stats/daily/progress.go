@@ -85,7 +85,7 @@ func (p *progress) addSite(site identity.Site) {
 }
 
 // addLosses joins adjacent losses. If they are still too many, the oldest become one that covers them all.
-func (p *progress) addLosses(added []records.Loss) {
+func (p *progress) addLosses(added []records.Gap) {
 	all := p.Losses
 	for _, l := range added {
 		all = append(all, Loss{Site: l.Site, First: DayOf(l.From), Last: DayOf(l.To)})

@@ -16,9 +16,11 @@ import (
 
 const (
 	defaultAlertsPerPass = 100_000
-	// New alerts are stored after saveInterval, or when there are maxUnsavedAlerts. A View reads them until then.
-	saveInterval     = 5 * time.Minute
-	maxUnsavedAlerts = 5000
+	// New alerts are stored after saveInterval, and a View adds them until then. Once they are manyAlerts, they are
+	// stored as soon as no more arrive, or after floodSaveInterval, because each save writes the whole day.
+	saveInterval      = 5 * time.Minute
+	floodSaveInterval = 30 * time.Second
+	manyAlerts        = 5000
 )
 
 // The lists may take these parts of Config.MaxBytes.
@@ -27,7 +29,7 @@ const (
 	groupsDivisor  = 16
 )
 
-// Ledger provides the alerts of a site and of those below it, as [records.Reader] does.
+// Ledger provides the alerts of a site and of those below it. The portion is valid after an error too.
 type Ledger interface {
 	EndPosition() (records.Position, error)
 	ReadPortion(ctx context.Context, from records.Position, backward bool, limit int, yield func(Alert)) (records.Portion, error)
@@ -46,14 +48,16 @@ type Config struct {
 	Decisions     Decisions
 	Observations  *lwwstore.Store
 	Clock         *clockguard.Guard
-	MaxBytes      int64 // of all observations of the site
-	AlertsPerPass int   // 0: the default
+	IsLeader      func() bool // may be nil
+	MaxBytes      int64       // of all observations of the site
+	AlertsPerPass int         // 0: the default
 }
 
 // Service keeps the daily totals. OpenView is safe for concurrent use; Begin and Update belong to the leader's job.
 type Service struct {
-	cfg   Config
-	store store
+	cfg     Config
+	store   store
+	unsaved unsavedAlerts
 
 	attackBytes atomic.Int64
 	droppedDays atomic.Uint64 // that have lost their attacks
@@ -61,6 +65,7 @@ type Service struct {
 	hasRewound bool
 	isBehind   bool
 	saved      position
+	lastEnd    records.Position // at the last call of Update
 	savedAt    time.Time
 }
 
@@ -71,14 +76,23 @@ func New(cfg Config) *Service {
 }
 
 // Begin tells the service that its node has become the leader.
-func (s *Service) Begin(context.Context) { s.hasRewound = false }
+func (s *Service) Begin(ctx context.Context) {
+	s.hasRewound = false
+	s.unsaved.release(ctx, 0)
+}
 
-// Update stores new alerts and decisions if they are due, and a portion of the past. It reports whether more wait.
+// Update reads the new alerts. If they are due, it stores them with the new decisions and a portion of the past. It
+// reports whether more wait.
 func (s *Service) Update(ctx context.Context) (hasMore bool, err error) {
 	end, err := s.findEnd()
-	if err == nil && s.isDue(end) {
+	switch {
+	case err != nil:
+	case s.isDue(end):
 		err = s.storePortion(ctx, end)
+	case end.Alerts != s.lastEnd:
+		_, err = s.unsaved.readFrom(ctx, s.cfg.Ledger, s.saved.Alerts, s.cfg.AlertsPerPass)
 	}
+	s.lastEnd = end.Alerts
 	if err != nil {
 		return false, fmt.Errorf("update the daily totals: %w", err)
 	}
@@ -90,15 +104,21 @@ func (s *Service) findEnd() (end position, err error) {
 	if err != nil {
 		return end, err
 	}
-	end.Alerts = records.Position{max(end.Alerts[0], 1), max(end.Alerts[1], 1)}
+	end.Alerts = end.Alerts.Later(records.Start())
 	end.Decisions, err = s.cfg.Decisions.FindHandlingEnd()
 	return end, err
 }
 
 func (s *Service) isDue(end position) bool {
-	unsaved := end.Alerts[0] + end.Alerts[1] - s.saved.Alerts[0] - s.saved.Alerts[1]
-	hasWaited := end != s.saved && time.Since(s.savedAt).Abs() >= saveInterval
-	return !s.hasRewound || s.isBehind || hasWaited || unsaved >= maxUnsavedAlerts
+	unsaved := s.saved.Alerts.CountUntil(end.Alerts)
+	sinceSave := time.Since(s.savedAt).Abs()
+	switch {
+	case !s.hasRewound, s.isBehind:
+		return true
+	case unsaved >= manyAlerts:
+		return end.Alerts == s.lastEnd || sinceSave >= floodSaveInterval || unsaved >= uint64(s.cfg.AlertsPerPass)*3/4
+	}
+	return end != s.saved && sinceSave >= saveInterval
 }
 
 func (s *Service) storePortion(ctx context.Context, end position) error {
@@ -123,6 +143,7 @@ func (s *Service) storePortion(ctx context.Context, end position) error {
 	if err := s.store.save(v.tallies, p); err != nil {
 		return err
 	}
+	s.unsaved.release(ctx, 0)
 	s.hasRewound = true
 	s.isBehind = p.HasBacklog || p.CountedFrom != 0
 	s.saved = p.Next
@@ -158,7 +179,10 @@ func (s *Service) loadView(end position) (*View, error) {
 	if !found {
 		p = newProgress(end)
 	}
-	return &View{cfg: &s.cfg, store: &s.store, progress: p, tallies: map[SiteDay]*tally{}, attacks: map[dayPart][]byte{}}, err
+	return &View{
+		cfg: &s.cfg, store: &s.store, unsaved: &s.unsaved, progress: p,
+		tallies: map[SiteDay]*tally{}, attacks: map[dayPart][]byte{},
+	}, err
 }
 
 // OpenView returns the current totals, for a caller that needs the days from a time on.
@@ -170,6 +194,9 @@ func (s *Service) OpenView(ctx context.Context, from time.Time) (*View, error) {
 	v, err := s.loadView(end)
 	if err != nil {
 		return nil, err
+	}
+	if s.cfg.IsLeader == nil || !s.cfg.IsLeader() { // no save would release them
+		defer s.unsaved.release(ctx, 2*manyAlerts)
 	}
 	// Reading back is left to the leader's job, unless one portion completes it.
 	unread := v.progress.Oldest[0] + v.progress.Oldest[1]

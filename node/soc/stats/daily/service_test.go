@@ -1,6 +1,7 @@
 package daily_test
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/records"
 	"fengsui/node/soc/stats/daily"
 	"fengsui/node/soc/stats/daily/dailytest"
 	"fengsui/node/soc/triage"
@@ -203,5 +205,51 @@ func TestASitesDaysAreThoseOfAllItsNodesAndOfItsPast(t *testing.T) {
 	got, err := p.ListDays(city, 254, 259)
 	if want := []bool{false, true, true, false, true}; errRecord != nil || err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v, %v; want %v", got, errRecord, err, want)
+	}
+}
+
+// countingLedger counts the alerts that are read from a site's ledger.
+type countingLedger struct {
+	daily.Ledger
+	read int
+}
+
+func (l *countingLedger) ReadPortion(
+	ctx context.Context, from records.Position, backward bool, limit int, yield func(daily.Alert),
+) (records.Portion, error) {
+	return l.Ledger.ReadPortion(ctx, from, backward, limit, func(a daily.Alert) {
+		l.read++
+		yield(a)
+	})
+}
+
+func TestTheJobAndAllViewsReadEachAlertOnce(t *testing.T) {
+	var ledger countingLedger
+	s := dailytest.New(t, "440106", func(c *daily.Config) {
+		ledger.Ledger = c.Ledger
+		c.Ledger = &ledger
+		c.IsLeader = func() bool { return true }
+	})
+	s.StoreAll()
+	now := time.Now()
+	for round := 1; round <= 4; round++ {
+		for range 3000 {
+			s.Raise(dailytest.NewAttack("440106", now, 3, "192.0.2.1"), "")
+		}
+		for range 2 { // the second call finds that the flood has ended, and saves it
+			if _, err := s.Update(t.Context()); err != nil {
+				t.Fatal(err)
+			}
+			view, err := s.OpenView(t.Context(), now)
+			if err != nil {
+				t.Fatal(err)
+			}
+			var hits int64
+			today := daily.Selection{From: now, Until: now.Add(48 * time.Hour), Covers: func(identity.Site) bool { return true }}
+			err = view.EachTotals(t.Context(), today, func(_ daily.SiteDay, totals *daily.Totals) { hits += totals.Hits })
+			if want := round * 3000; err != nil || hits != int64(want) || ledger.read != want {
+				t.Fatalf("counted %d alerts and read %d, %v; want %d of each", hits, ledger.read, err, want)
+			}
+		}
 	}
 }

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/internal/strutil"
 	"fengsui/node/soc/triage"
 )
 
@@ -34,11 +33,13 @@ type tally struct {
 	hourIndex     map[AlertKey]int
 }
 
-func (t *tally) buildIndexes() {
+// buildIndexes prepares the tally for up to newGroups further groups.
+func (t *tally) buildIndexes(newGroups int) {
+	t.groups = slices.Grow(t.groups, min(newGroups, maxUrgentGroups-len(t.groups)))
 	t.storedStreams = t.base.streams
 	t.base.streams = map[Stream]sequenceRange{}
 	maps.Copy(t.base.streams, t.storedStreams)
-	t.groupIndex = make(map[triage.Digest]int, len(t.groups))
+	t.groupIndex = make(map[triage.Digest]int, cap(t.groups))
 	for i := range t.groups {
 		t.groupIndex[t.groups[i].digest] = i
 	}
@@ -57,24 +58,18 @@ func indexCounts(counts []AlertCount) map[AlertKey]int {
 func (t *tally) hasDroppedGroups() bool { return t.base.CountGroups() > 0 }
 
 // admitAlert reports whether an alert is new to this day, and remembers it.
-func (t *tally) admitAlert(a *Alert) bool {
-	if stored := t.storedStreams[a.Stream]; stored.first <= a.Sequence && a.Sequence <= stored.last {
+func (t *tally) admitAlert(a *countedAlert) bool {
+	if stored := t.storedStreams[a.stream]; stored.first <= a.sequence && a.sequence <= stored.last {
 		return false
 	}
-	seen := t.base.streams[a.Stream]
-	t.base.streams[a.Stream] = sequenceRange{min(cmp.Or(seen.first, a.Sequence), a.Sequence), max(seen.last, a.Sequence)}
+	seen := t.base.streams[a.stream]
+	t.base.streams[a.stream] = sequenceRange{min(cmp.Or(seen.first, a.sequence), a.sequence), max(seen.last, a.sequence)}
 	return true
 }
 
-func (t *tally) countAlert(a *Alert) {
-	if !t.admitAlert(a) {
-		return
-	}
-	unit := strutil.Shorten(a.Unit, maxTextBytes)
-	category := strutil.Shorten(a.Group.Category, maxTextBytes)
-	hour := int(a.At.Sub(t.Day.Start()) / time.Hour)
-	incrementCount(&t.base.ByCategory, t.categoryIndex, AlertKey{Level: a.Group.Level, Category: category, Unit: unit})
-	incrementCount(&t.base.ByHour, t.hourIndex, AlertKey{Level: a.Group.Level, Hour: hour, Unit: unit})
+func (t *tally) countAlert(a *countedAlert) {
+	incrementCount(&t.base.ByCategory, t.categoryIndex, AlertKey{Level: a.group.Level, Category: a.category, Unit: a.unit})
+	incrementCount(&t.base.ByHour, t.hourIndex, AlertKey{Level: a.group.Level, Hour: int(a.hour), Unit: a.unit})
 }
 
 func incrementCount(counts *[]AlertCount, index map[AlertKey]int, key AlertKey) {
@@ -91,14 +86,11 @@ func incrementCount(counts *[]AlertCount, index map[AlertKey]int, key AlertKey) 
 	(*counts)[i].Count++
 }
 
-func (t *tally) groupAlert(a *Alert) {
-	if !t.admitAlert(a) {
-		return
-	}
-	t.base.HasDetections = t.base.HasDetections || !isAboutPlatform(a.Group)
-	part := newGroup(a.Group, t.Day.Start())
+func (t *tally) groupAlert(a *countedAlert) {
+	t.base.HasDetections = t.base.HasDetections || !a.isAboutPlatform
+	part := &a.group
 	if i, found := t.groupIndex[part.digest]; found {
-		t.groups[i].merge(&part)
+		t.groups[i].merge(part)
 		return
 	}
 	const high = 2
@@ -111,7 +103,7 @@ func (t *tally) groupAlert(a *Alert) {
 		return
 	}
 	t.groupIndex[part.digest] = len(t.groups)
-	t.groups = append(t.groups, part)
+	t.groups = append(t.groups, *part)
 }
 
 // updateHandling reads the state of the groups that have new alerts or decisions.

@@ -22,6 +22,7 @@ type View struct {
 
 	cfg      *Config
 	store    *store
+	unsaved  *unsavedAlerts
 	progress progress
 	tallies  map[SiteDay]*tally // the days that differ from the stored ones
 	attacks  map[dayPart][]byte
@@ -42,21 +43,23 @@ type dayPart struct {
 // catchUp reads a portion of the new alerts, all new decisions and, if readsBack is set, a portion of the past.
 func (v *View) catchUp(ctx context.Context, readsBack bool) error {
 	p := &v.progress
-	portion, err := v.readAlerts(ctx, p.Next.Alerts, false)
+	run, err := v.unsaved.readFrom(ctx, v.cfg.Ledger, p.Next.Alerts, v.cfg.AlertsPerPass)
 	if err != nil {
 		return err
 	}
-	p.Next.Alerts = portion.Next
-	p.HasBacklog = !portion.IsLast
+	// After a rewind, the alerts that have been deleted or damaged since they were counted are no loss.
+	run.Gaps = slices.DeleteFunc(run.Gaps, func(gap records.Gap) bool {
+		return (gap.Site == "" || gap.Cause == records.Deleted) && !gap.To.After(p.ReadUntil)
+	})
+	if err := v.addAlerts(&run); err != nil {
+		return err
+	}
+	p.Next.Alerts = run.Next
+	p.ReadUntil = timeutil.Later(p.ReadUntil, run.Received)
+	p.HasBacklog = !run.IsLast
 	if readsBack && !p.HasBacklog {
-		portion, err = v.readAlerts(ctx, p.Oldest, true)
-		if err != nil {
+		if err := v.readBack(ctx); err != nil {
 			return err
-		}
-		p.Oldest = portion.Next
-		p.CountedFrom = max(DayOf(portion.Received.Add(maxClockLead))+1, 1)
-		if portion.IsLast {
-			p.CountedFrom = 0
 		}
 	}
 	if err := v.readDecisions(); err != nil {
@@ -70,42 +73,63 @@ func (v *View) catchUp(ctx context.Context, readsBack bool) error {
 	return nil
 }
 
-func (v *View) readAlerts(ctx context.Context, from records.Position, backward bool) (records.Portion, error) {
-	var addErr error
-	portion, err := v.cfg.Ledger.ReadPortion(ctx, from, backward, v.cfg.AlertsPerPass, func(a Alert) {
-		if addErr == nil {
-			addErr = v.addAlert(&a)
-		}
-	})
-	if err != nil {
-		return portion, err
+func (v *View) readBack(ctx context.Context) error {
+	p := &v.progress
+	past := alertRun{Portion: records.Portion{Next: p.Oldest}}
+	if err := past.extend(ctx, v.cfg.Ledger, true /* backward */, v.cfg.AlertsPerPass); err != nil {
+		return err
 	}
-	losses := portion.Losses
-	// After a rewind, the alerts that have expired since they were counted are no loss.
-	if !backward {
-		losses = slices.DeleteFunc(losses, func(l records.Loss) bool { return l.Site == "" && !l.To.After(v.progress.ReadUntil) })
-		v.progress.ReadUntil = timeutil.Later(v.progress.ReadUntil, portion.Received)
+	p.Oldest = past.Next
+	p.CountedFrom = max(DayOf(past.Received.Add(maxClockLead))+1, 1)
+	if past.IsLast {
+		p.CountedFrom = 0
 	}
-	v.progress.addLosses(losses)
-	return portion, addErr
+	return v.addAlerts(&past)
 }
 
-// addAlert counts an alert and its group. Their days differ if the alert comes from an old log.
-func (v *View) addAlert(a *Alert) error {
-	t, err := v.openTally(SiteDay{Site: a.Group.Origin, Day: DayOf(a.At)})
-	if err != nil {
-		return err
+// addAlerts counts alerts and their groups.
+func (v *View) addAlerts(run *alertRun) error {
+	v.progress.addLosses(run.Gaps)
+	newGroups := map[SiteDay]int{}
+	for _, chunk := range run.chunks {
+		for i := range chunk {
+			newGroups[SiteDay{Site: chunk[i].site, Day: chunk[i].groupDay}]++
+		}
 	}
-	t.countAlert(a)
-	t, err = v.openTally(SiteDay{Site: a.Group.Origin, Day: DayOf(a.Group.Last)})
-	if err != nil {
-		return err
+	for _, chunk := range run.chunks {
+		for i := range chunk {
+			if err := v.addAlert(&chunk[i], newGroups); err != nil {
+				return err
+			}
+		}
 	}
-	t.groupAlert(a)
 	return nil
 }
 
-func (v *View) openTally(key SiteDay) (*tally, error) {
+func (v *View) addAlert(a *countedAlert, newGroups map[SiteDay]int) error {
+	t, err := v.openTally(SiteDay{Site: a.site, Day: a.day}, newGroups)
+	if err != nil {
+		return err
+	}
+	isNew := t.admitAlert(a)
+	if isNew {
+		t.countAlert(a)
+	}
+	if a.groupDay != a.day {
+		t, err = v.openTally(SiteDay{Site: a.site, Day: a.groupDay}, newGroups)
+		if err != nil {
+			return err
+		}
+		isNew = t.admitAlert(a)
+	}
+	if isNew {
+		t.groupAlert(a)
+	}
+	return nil
+}
+
+// openTally returns a day for changing it. newGroups says how many groups each day may gain.
+func (v *View) openTally(key SiteDay, newGroups map[SiteDay]int) (*tally, error) {
 	if t := v.tallies[key]; t != nil {
 		return t, nil
 	}
@@ -113,7 +137,7 @@ func (v *View) openTally(key SiteDay) (*tally, error) {
 	if err != nil {
 		return nil, err
 	}
-	t.buildIndexes()
+	t.buildIndexes(newGroups[key])
 	v.tallies[key] = t
 	v.progress.addSite(key.Site)
 	return t, nil
@@ -135,7 +159,7 @@ func (v *View) readDecisions() (err error) {
 		return err
 	}
 	for key, digests := range changed {
-		t, err := v.openTally(key)
+		t, err := v.openTally(key, nil)
 		if err != nil {
 			return err
 		}

@@ -10,10 +10,9 @@ import (
 
 	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
-	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
-	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/grouping"
@@ -98,13 +97,15 @@ func (f *Feed) countBacklog(ctx context.Context, since time.Time) (b *backlog, e
 		lastDay:      quota{waiting: map[quotaKey]int{}},
 		earlier:      quota{waiting: map[quotaKey]int{}},
 	}
-	b.end, err = f.Records.Each(ctx, f.readPosition, since, func(e *journal.Entry) bool {
+	count := func(e *journal.Entry) bool {
 		b.quotaOf(e).waiting[quotaKeyOf(e)] += e.Records
 		return false
-	}, nil)
+	}
+	counted, err := f.Follower.Read(ctx, records.Span{From: f.readPosition, Since: since, Wanted: count}, nil)
 	if err != nil {
 		return nil, err
 	}
+	b.end = counted.Next
 	limit := cmp.Or(f.BacklogMax, backlogMax)
 	b.size = b.lastDay.divide(limit)
 	// Earlier days keep a fifth, so that a flood cannot hide their urgent alerts.
@@ -136,27 +137,27 @@ func (f *Feed) skipExcess(ctx context.Context, since time.Time, end records.Posi
 }
 
 // ReadNew implements triage.Alerts. It calls emit for each alert that has arrived after the last call and not before
-// since. If there are too many, it skips some and returns the arrival time up to which it skipped.
+// since. If there are too many, it skips some. It returns the arrival time up to which alerts were skipped or gone.
 //
 // It counts the backlog before decoding any of it, so that a flood drops only the oldest alerts of the sender that
 // floods.
 func (f *Feed) ReadNew(
 	ctx context.Context, since time.Time, emit func(*triage.Group),
 ) (skippedUntil time.Time, err error) {
-	defer func() { f.alertsPassed.Store(countBefore(f.readPosition)) }()
+	defer func() { f.Follower.SetCheckpoint(f.readPosition) }()
 	// The caller now wants older alerts too, so start over.
 	if since.Before(f.lastSince) {
 		f.readPosition = records.Position{}
 	}
 	// A call that continues an interrupted one need not count the backlog again.
 	if b := f.backlog; b != nil {
-		isRead := f.readPosition[0] >= b.end[0] && f.readPosition[1] >= b.end[1]
+		isRead := f.readPosition.CountUntil(b.end) == 0
 		if isRead || !since.Equal(f.lastSince) {
 			f.backlog = nil
 		}
 	}
 	f.lastSince = since
-	end, err := f.Records.EndPosition()
+	end, err := f.Follower.EndPosition()
 	if err != nil || end == f.readPosition {
 		return skippedUntil, err
 	}
@@ -174,7 +175,7 @@ func (f *Feed) ReadNew(
 	defer f.alertsBeingRead.Store(0)
 	wanted := func(e *journal.Entry) bool {
 		isWithinShare := f.backlog.take(e)
-		if f.SkipOrigin != nil && f.SkipOrigin(e.Origin) {
+		if f.skipsOrigin(e.Origin) {
 			return false
 		}
 		if !isWithinShare {
@@ -183,14 +184,13 @@ func (f *Feed) ReadNew(
 		}
 		return isWithinShare
 	}
-	read := func(yield func(*triage.Group)) {
-		f.readPosition, err = f.Records.Each(ctx, f.readPosition, since, wanted,
-			func(w *wire.Alert, entry *journal.Entry, number uint64) { yield(groupOf(w, entry, number)) })
-	}
-	if f.SkipOrigin == nil {
-		readAhead(f.backlog.size, read, emit)
-	} else { // SkipOrigin may share state with emit
-		read(emit)
+	span := records.Span{From: f.readPosition, Since: since, Wanted: wanted}
+	portion, err := f.Follower.Read(ctx, span, func(a *alertfeed.Alert) { emit(groupOf(a)) })
+	f.readPosition = portion.Next
+	for _, gap := range portion.Gaps {
+		if gap.Cause != records.NeverArrived { // the event store may still have them
+			skippedUntil = timeutil.Later(skippedUntil, gap.To.UTC())
+		}
 	}
 	if err == nil {
 		f.backlog = nil
@@ -198,54 +198,15 @@ func (f *Feed) ReadNew(
 	return skippedUntil, err
 }
 
-// readAhead calls read in another goroutine, and passes the groups that it yields to emit. That shortens the wait for a
-// long backlog, because reading takes about as long as grouping. size is the expected number of groups.
-func readAhead(size int, read func(yield func(*triage.Group)), emit func(*triage.Group)) {
-	const bufferMax = 1024
-	groups := make(chan *triage.Group, min(size, bufferMax))
-	var reader task.Group
-	defer reader.Wait()
-	// The reader must not be left blocked if emit panics.
-	isAbandoned := make(chan struct{})
-	defer close(isAbandoned)
-	reader.Go(func() {
-		defer close(groups)
-		read(func(g *triage.Group) {
-			select {
-			case groups <- g:
-			case <-isAbandoned:
-			}
-		})
-	})
-	for g := range groups {
-		emit(g)
-	}
-}
+func (f *Feed) skipsOrigin(site identity.Site) bool { return f.SkipOrigin != nil && f.SkipOrigin(site) }
 
-// CountUnread implements triage.Alerts. It returns 0 if the ledger cannot be read, because ReadNew reports that.
-func (f *Feed) CountUnread() uint64 {
-	passed := f.alertsPassed.Load()
-	end, _ := f.Records.EndPosition()
-	return max(countBefore(end), passed) - passed
-}
+// CountUnread implements triage.Alerts.
+func (f *Feed) CountUnread() uint64 { return f.Follower.CountUnread() }
 
-// countBefore returns the number of alerts before a position. Each journal starts at 1.
-func countBefore(p records.Position) (n uint64) {
-	for _, next := range p {
-		n += max(next, 1) - 1
-	}
-	return n
-}
-
-// groupOf returns a group that holds only the alert with that number, from the batch entry.
-func groupOf(w *wire.Alert, entry *journal.Entry, number uint64) *triage.Group {
-	a := alertcodec.ToAPI(w, entry.Origin.String(), nil)
-	a.Received = entry.ReceivedTime().UTC()
-	if a.Detected.IsZero() {
-		a.Detected = entry.IngestTime().UTC()
-	}
-	g := grouping.FromAlert(&a)
-	g.Newest = number
+// groupOf returns a group that holds only one alert.
+func groupOf(a *alertfeed.Alert) *triage.Group {
+	g := grouping.FromAlert(&a.Alert)
+	g.Newest = a.Number
 	return g
 }
 

@@ -3,20 +3,14 @@ package feed
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"testing"
 	"time"
 
-	"fengsui/cascade/journal"
 	"fengsui/cascade/wire"
-	"fengsui/federation/fsm"
-	"fengsui/federation/fsm/fsmtest"
-	"fengsui/federation/ledger"
-	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/siem/alertcodec"
-	"fengsui/node/siem/records"
+	"fengsui/node/api/alertview"
+	"fengsui/node/siem/alertfeed/feedtest"
 	"fengsui/node/soc/triage"
 )
 
@@ -29,38 +23,11 @@ func must[T any](v T, err error) T {
 
 // newFeed returns a feed over one alert for each age. The rules of the alerts are numbered from 1.
 func newFeed(t *testing.T, backlogMax int, ages ...time.Duration) *Feed {
-	table := fsmtest.OpenTable(t, fsm.Spec{Name: "journal", Kinds: journal.Kinds(), Table: journal.NewTable()})
-	sealer, codec := must(gmcrypto.NewSealer(make([]byte, gmcrypto.DataKeySize))), must(journal.NewCodec())
-	for i, age := range ages {
-		n := uint64(i + 1)
-		received := time.Now().Add(-age)
-		table.Site.Clock = func() time.Time { return received }
-		id, at := journal.ID(fmt.Appendf(nil, "%016d", n)), received.UnixNano()
-		payload := must(alertcodec.EncodeAlert(&wire.Alert{
-			Id:          id[:],
-			Timestamp:   at,
-			Detected:    at,
-			Detector:    "signature",
-			SignatureId: n,
-			Severity:    2,
-			Node:        "n1",
-			Count:       1,
-		}))
-		b := must(codec.Form([]journal.Record{
-			{ID: id, Type: alertcodec.TypeAlert, At: at, Parts: []journal.Part{{Tag: journal.TagEvent, Data: payload}}},
-		}))
-		f := journal.Formed{
-			Origin:  "440106",
-			Class:   wire.ClassAlert,
-			Process: journal.Process{1},
-			Number:  n,
-			Outline: b.Outline,
-			Sealed:  b.Seal(sealer, wire.ClassAlert),
-		}
-		must(table.Propose(t.Context(), ledger.Command{Kind: journal.KindAppend, Body: f.Encode()}))
+	l := feedtest.New(t)
+	for _, l.Age = range ages {
+		l.Raise(wire.ClassAlert, 1)
 	}
-	reader := must(records.New(records.Config{Site: "440106", Ledger: table.Handle, Codec: codec, Sealer: sealer}))
-	return &Feed{BacklogMax: backlogMax, Records: reader}
+	return &Feed{BacklogMax: backlogMax, Records: l.Reader, Follower: l.Feed.Follow("test", nil)}
 }
 
 func TestABacklogIsReadAlikeAtOnceAndInShortCalls(t *testing.T) {
@@ -123,6 +90,26 @@ func TestSkipOriginSeesTheEffectOfEveryEarlierAlert(t *testing.T) {
 		isSkipped[g.Origin] = true
 	}))
 	if want := []string{"1"}; !slices.Equal(rules, want) {
+		t.Errorf("got the alerts %v, want %v", rules, want)
+	}
+}
+
+func TestTheNewestAlertsOvertakeABacklogOnceAndComeAgainInTheirTurn(t *testing.T) {
+	l := feedtest.New(t)
+	f := &Feed{Records: l.Reader, Follower: l.Feed.Follow("test", nil)}
+	var rules []string
+	collect := func(g *triage.Group) { rules = append(rules, g.Rule) }
+	isEven := func(a *alertview.Alert) bool { return a.SID%2 == 0 }
+	l.Raise(wire.ClassAlert, 2)
+	must(f.ReadNew(t.Context(), time.Unix(0, 0), collect))
+	for range 2 {
+		l.Raise(wire.ClassAlert, 2)
+		if err := f.ReadNewest(t.Context(), time.Unix(0, 0), isEven, collect); err != nil {
+			t.Fatal(err)
+		}
+	}
+	must(f.ReadNew(t.Context(), time.Unix(0, 0), collect))
+	if want := []string{"1", "2", "4", "6", "3", "4", "5", "6"}; !slices.Equal(rules, want) {
 		t.Errorf("got the alerts %v, want %v", rules, want)
 	}
 }

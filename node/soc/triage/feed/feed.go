@@ -20,6 +20,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage"
 	"fengsui/node/soc/triage/grouping"
@@ -29,11 +30,12 @@ import (
 // Feed implements triage.Alerts. It supplies triage with new alerts from the ledger, and with older ones from the event
 // store.
 type Feed struct {
-	Tree    *topology.Lineage
-	Records *records.Reader
-	Store   *victorialogs.Store // nil without an event store
-	Node    string              // this node's name in the store, as site/node
-	Unseal  func(string) string // decrypts a value that the store keeps encrypted
+	Tree     *topology.Lineage
+	Records  *records.Reader
+	Follower *alertfeed.Follower // its checkpoint is readPosition when ReadNew last returned
+	Store    *victorialogs.Store // nil without an event store
+	Node     string              // this node's name in the store, as site/node
+	Unseal   func(string) string // decrypts a value that the store keeps encrypted
 
 	BacklogMax int // alerts that ReadNew reads at once; 0: the default
 	// SkipOrigin selects sites whose alerts ReadNew passes over without decoding them. It may be nil. It is
@@ -41,11 +43,11 @@ type Feed struct {
 	SkipOrigin func(identity.Site) bool
 
 	// readPosition is where the next call of ReadNew continues. lastSince is the since argument of the previous call.
-	readPosition records.Position
-	lastSince    time.Time
-	backlog      *backlog // nil unless a call of ReadNew was interrupted
+	readPosition   records.Position
+	lastSince      time.Time
+	backlog        *backlog         // nil unless a call of ReadNew was interrupted
+	newestPosition records.Position // where the next call of ReadNewest continues
 
-	alertsPassed    atomic.Uint64 // before readPosition, when ReadNew last returned
 	alertsBeingRead atomic.Int64
 	alertsSkipped   atomic.Uint64
 }

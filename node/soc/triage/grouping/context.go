@@ -23,7 +23,10 @@ func readLogContext(a *alertview.Alert) *triage.LogContext {
 		}
 		return ""
 	}
-	loggedAt, _ := time.Parse(time.RFC3339, label(alert.LabelLoggedAt)) // zero if absent
+	var loggedAt time.Time
+	if text := label(alert.LabelLoggedAt); text != "" {
+		loggedAt, _ = time.Parse(time.RFC3339, text) // zero if it is no time
+	}
 	if loggedAt.IsZero() && label(alert.LabelHost) != "" && a.Detected.Sub(a.When()) >= MaxDetectionDelay {
 		loggedAt = a.Time
 	}

@@ -23,7 +23,14 @@ const MaxDetectionDelay = 7 * 24 * time.Hour
 // FromAlert converts one alert to a group that holds only that alert. The caller merges it with the other alerts of
 // the same group.
 func FromAlert(a *alertview.Alert) *triage.Group {
-	g := &triage.Group{
+	g := &triage.Group{}
+	Fill(g, a)
+	return g
+}
+
+// Fill is like FromAlert, for a caller that reuses one group.
+func Fill(g *triage.Group, a *alertview.Alert) {
+	*g = triage.Group{
 		Origin: identity.Site(a.Origin),
 		GroupKey: triage.GroupKey{
 			Detector:  a.Detector,
@@ -51,7 +58,9 @@ func FromAlert(a *alertview.Alert) *triage.Group {
 		Techniques: strings.Join(a.Metadata[correlate.LabelTechnique], " "),
 		Payload:    correlate.PayloadOf(a.Detector, a.Metadata, a.Line),
 		Family:     correlate.FamilyOf(a.Metadata),
-		CVEs:       strings.Join(device.FindCVEs(strings.Join(a.Metadata[device.LabelCVE], " ")), " "),
+	}
+	if cves := a.Metadata[device.LabelCVE]; len(cves) > 0 {
+		g.CVEs = strings.Join(device.FindCVEs(strings.Join(cves, " ")), " ")
 	}
 	// Buckets are the categories under which the alert is classified.
 	g.Buckets = category.Of(category.Signs{
@@ -83,7 +92,6 @@ func FromAlert(a *alertview.Alert) *triage.Group {
 	if !a.Received.IsZero() {
 		g.ReplicationDelay = a.Received.Sub(a.Detected)
 	}
-	return g
 }
 
 // stageOf returns the attack stage of an alert. Besides the stages that rules declare, it treats a host that contacts a

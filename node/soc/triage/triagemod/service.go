@@ -14,6 +14,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/infra/limits"
+	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/forensics"
 	"fengsui/node/site/policy"
@@ -77,7 +78,7 @@ func (m *Module) openTriage() error {
 	}
 	adapter.actLog.Signatures = m.tree.Signatures // the service that signs and verifies acts
 	m.openDecisions(adapter.actLog)
-	alerts := m.AlertFeed()
+	alerts := m.NewFeed(m.records.Feed.Follow("the list of alerts", nil))
 	alerts.BacklogMax = m.Limits.Value(limits.TriageBacklog)
 	// Watch registers the function that reports the current usage of a limit.
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
@@ -112,14 +113,15 @@ func (m *Module) openTriage() error {
 	return nil
 }
 
-// AlertFeed returns a new feed of the alerts in this node's ledger and event store.
-func (m *Module) AlertFeed() *feed.Feed {
+// NewFeed returns the alerts of a follower and of this node's event store, as groups.
+func (m *Module) NewFeed(follower *alertfeed.Follower) *feed.Feed {
 	return &feed.Feed{
-		Tree:    &m.Lineage,
-		Records: m.records.Reader,
-		Store:   m.events.Store,
-		Node:    m.Site.String() + "/" + m.Config.Node,
-		Unseal:  m.masking.Seals.OpenValue, // decrypts the sensitive values that the event store keeps encrypted
+		Tree:     &m.Lineage,
+		Records:  m.records.Reader,
+		Follower: follower,
+		Store:    m.events.Store,
+		Node:     m.Site.String() + "/" + m.Config.Node,
+		Unseal:   m.masking.Seals.OpenValue, // decrypts the sensitive values that the event store keeps encrypted
 	}
 }
 

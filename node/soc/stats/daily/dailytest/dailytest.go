@@ -127,7 +127,7 @@ func (s *Site) ReadPortion(
 		portion.Next[0] = next
 		portion.Received = a.At
 		if index < s.Expired {
-			portion.Losses = append(portion.Losses, records.Loss{From: a.At, To: a.At})
+			portion.Gaps = append(portion.Gaps, records.Gap{From: a.At, To: a.At})
 		} else {
 			yield(a)
 		}

@@ -77,6 +77,10 @@ export default {
         disk: ['清理或扩容数据盘，或缩短留存时间', 'Free or enlarge the data volume, or shorten the retention'],
         enforcement: ['排除防火墙故障后，重新测试封禁方式', 'Repair the firewall, then test the blocking method again'],
         folders: ['检查链路两端的摆渡目录', 'Check the folders at both ends of the link'],
+        followers: [
+          '告警激增或重启之后会自行赶上；否则查看该站点的状态',
+          'It catches up after a flood or a restart. If not, see the status of the site',
+        ],
         jobs: ['排除失败原因后，任务会自动恢复', 'The job recovers once the cause of its error is removed'],
         key_refused: ['在其上级吊销该站点，再重新邀请', 'Revoke the site at its parent, and invite it again'],
         no_notification: ['在该站点添加通知通道和接收人', 'Add a notification channel and its recipients at the site'],
