@@ -1,17 +1,18 @@
 package sitehealth
 
 import (
-	"slices"
 	"sync"
 	"time"
 
 	"fengsui/node/infra/telemetry"
 )
 
+// FloodWindow is the time over which the alerts of a flood are counted.
+const FloodWindow = time.Hour
+
 const (
 	maxBacklogAge  = 5 * time.Minute // on a link that is up
-	floodWindow    = time.Hour
-	minFloodAlerts = 10_000 // within floodWindow
+	minFloodAlerts = 10_000          // within FloodWindow
 )
 
 // JournalProgress says how far the journal of one class of records has been delivered.
@@ -60,23 +61,10 @@ func (w *BacklogWatch) Check(now time.Time, journals map[string]JournalProgress)
 	return backlogStalled.Degraded(pending, int(longestWait.Minutes()))
 }
 
-// FloodWatch notices that a site raises more alerts than people can read. The zero value is ready to use. It is safe for
-// concurrent use.
-type FloodWatch struct {
-	mu     sync.Mutex
-	totals []datedCount // at most one for each minute of floodWindow
-}
-
-// Check takes the number of alerts that the site has ever raised.
-func (w *FloodWatch) Check(now time.Time, total uint64) []telemetry.Problem {
-	w.mu.Lock()
-	defer w.mu.Unlock()
-	w.totals = slices.DeleteFunc(w.totals, func(c datedCount) bool { return now.Sub(c.at) > floodWindow || c.count > total })
-	if len(w.totals) == 0 || now.Sub(w.totals[len(w.totals)-1].at) >= time.Minute {
-		w.totals = append(w.totals, datedCount{at: now, count: total})
+// CheckFlood reports a site that raises more alerts than people can read. It takes those of the last FloodWindow.
+func CheckFlood(recentAlerts uint64) []telemetry.Problem {
+	if recentAlerts < minFloodAlerts {
+		return nil
 	}
-	if recent := total - w.totals[0].count; recent >= minFloodAlerts {
-		return alertFlood.Warning(recent)
-	}
-	return nil
+	return alertFlood.Warning(recentAlerts)
 }

@@ -32,17 +32,10 @@ func TestABacklogIsStalledOnlyIfTheSameRecordsWait(t *testing.T) {
 	}
 }
 
-func TestAFloodIsReportedForAnHour(t *testing.T) {
-	var watch FloodWatch
-	total := uint64(1_000_000)
-	for minute := range int64(300) {
-		total += 100
-		if minute == 200 {
-			total += 45_000
-		}
-		got := len(watch.Check(time.Unix(60*minute, 0), total)) > 0
-		if want := minute >= 200 && minute < 260; got != want {
-			t.Fatalf("minute %d: got a flood = %t, want %t", minute, got, want)
+func TestOnlyManyAlertsAreAFlood(t *testing.T) {
+	for alerts, want := range map[uint64]int{0: 0, 9999: 0, 10_000: 1, 300_197: 1} {
+		if got := CheckFlood(alerts); len(got) != want {
+			t.Errorf("CheckFlood(%d) = %v, want %d problems", alerts, got, want)
 		}
 	}
 }

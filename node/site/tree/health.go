@@ -47,7 +47,6 @@ type healthSample struct {
 type healthReports struct {
 	node, site atomic.Pointer[healthSample]
 	backlog    sitehealth.BacklogWatch
-	flood      sitehealth.FloodWatch
 }
 
 // ifFresh returns the sample, or the zero value if it is stale, so that a hung node does not look healthy.

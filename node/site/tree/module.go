@@ -95,6 +95,8 @@ type Hooks struct {
 	// searchmod sets these.
 	Searcher query.Searcher        // answers queries; triagemod and policymod wrap it
 	Holdings func() *wire.Holdings // returns how much of its own alerts this site holds; see query.HubConfig
+	// CountOwnAlerts returns how many alerts this site has raised within a window that ends now.
+	CountOwnAlerts func(ctx context.Context, now time.Time, window time.Duration) (uint64, error)
 
 	// policymod sets this.
 	PolicyDifferences func(context.Context) (map[string][]api.SiteProblem, error) // refused and overdue policies, by site

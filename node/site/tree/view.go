@@ -366,8 +366,8 @@ func (t *Tree) childrenReported() (bool, error) {
 	return reported, err
 }
 
-// readDeliveryProgress returns the progress of each class of records, and how many alerts this site has ever raised.
-func (t *Tree) readDeliveryProgress() (progress map[string]sitehealth.JournalProgress, alerts uint64, err error) {
+// readDeliveryProgress returns the progress of each class of records.
+func (t *Tree) readDeliveryProgress() (progress map[string]sitehealth.JournalProgress, err error) {
 	const allClasses = 0
 	progress = map[string]sitehealth.JournalProgress{}
 	err = t.Table(schema.TableJournal).View(func(b *bbolt.Bucket) error {
@@ -379,11 +379,8 @@ func (t *Tree) readDeliveryProgress() (progress map[string]sitehealth.JournalPro
 			}
 			pending := progress[s.Class.Word()].Pending + s.Pending()
 			progress[s.Class.Word()] = sitehealth.JournalProgress{Delivered: class.Above, End: class.Next, Pending: pending}
-			if s.Origin == t.Site && (s.Class == wire.ClassAlert || s.Class == wire.ClassAlarm) {
-				alerts += s.Produced()
-			}
 		}
 		return err
 	})
-	return progress, alerts, err
+	return progress, err
 }

@@ -64,6 +64,7 @@ func (m *Module) open(h *module.Host) error {
 	// answer as partial if any is down. Holdings reports how much of its own alerts this site holds.
 	m.tree.Hooks.Searcher = search.Partial{Site: m.localSearcher()}
 	m.tree.Hooks.Holdings = m.records.Reader.Holdings
+	m.tree.Hooks.CountOwnAlerts = m.records.Reader.NewOwnCounter().CountRecent
 	return nil
 }
 
