@@ -293,9 +293,7 @@ type coverage struct {
 // only for the time before the horizon of the in-memory groups. If the store has too many, the older days are searched
 // for those that f.wanted selects.
 func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (groups []*Group, c coverage, err error) {
-	load := svc.older.load
 	if f.NoWait {
-		load = svc.older.loadBriefly
 		groups, c, err = svc.recent.allWithoutBacklog(ctx)
 	} else {
 		groups, c.completeSince, err = svc.recent.all(ctx)
@@ -307,12 +305,21 @@ func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (
 	if f.OnlyInMemory || c.isLoading {
 		return groups, c, nil
 	}
-	stored, err := load(ctx, newStoreQuery(f.Scope, from, timeutil.Earlier(to, horizon)), nil)
-	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil { // the newest alerts are still shown
-		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
+	return svc.addStored(ctx, f, groups, newStoreQuery(f.Scope, from, timeutil.Earlier(to, horizon)), horizon)
+}
+
+// addStored adds the stored groups of some days to those from memory, which has every alert since horizon.
+func (svc *Service) addStored(
+	ctx context.Context, f *Filter, groups []*Group, days storeQuery, horizon time.Time,
+) ([]*Group, coverage, error) {
+	c := coverage{completeSince: horizon}
+	// A read of the store returns its newest groups, and so gains nothing if memory has as many after its horizon.
+	newest := svc.listArrivedAfter(horizon, groups, days)
+	stored := &storeResult{query: days, cutBefore: days.to}
+	if len(newest) < svc.older.maxParts {
+		stored, c.isLoading = svc.loadStored(ctx, f, days, nil)
 	}
 	if stored == nil {
-		c.isLoading = err == nil
 		return groups, c, nil
 	}
 	groups = stored.mergeInto(groups)
@@ -320,17 +327,73 @@ func (svc *Service) gather(ctx context.Context, f *Filter, from, to time.Time) (
 		return groups, coverage{}, nil
 	}
 	c.completeSince = timeutil.Earlier(horizon, stored.cutBefore)
-	filter := cmp.Or(f.wanted, newUrgentFilter())
-	rest, err := load(ctx, stored.selectRest(filter), filter)
-	if err != nil && ctx.Err() == nil {
-		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
+
+	// A list that ends within a day of too many groups gets the newest ones before its end, so that all can be reached.
+	if f.isList && f.To.Before(stored.cutBefore) && svc.endsBeforeNewest(f.To, horizon, newest) {
+		var beforeEnd *storeResult
+		beforeEnd, c.isLoading = svc.loadStored(ctx, f, storeQuery{scope: f.Scope, from: days.from, to: f.To.UTC()}, nil)
+		if beforeEnd == nil {
+			return groups, c, nil
+		}
+		groups = beforeEnd.mergeInto(groups)
+		if beforeEnd.isComplete() {
+			return groups, coverage{}, nil
+		}
+		c.completeSince = timeutil.Earlier(c.completeSince, beforeEnd.oldest)
 	}
+
+	filter := cmp.Or(f.wanted, newUrgentFilter())
+	newest, err := filter.apply(newest)
+	if err != nil || stored.cutBefore.Equal(days.to) && len(newest) >= svc.older.maxParts {
+		return groups, c, err
+	}
+	var rest *storeResult
+	rest, c.isLoading = svc.loadStored(ctx, f, stored.selectRest(filter), filter)
 	if rest == nil {
-		c.isLoading = err == nil
 		return groups, c, nil
 	}
-	if filter.isExhaustive {
-		c = coverage{completeSince: rest.cutBefore, isFiltered: true}
+	c.isFiltered = filter.isExhaustive
+	if filter.isExhaustive && rest.cutBefore.Before(c.completeSince) {
+		c.completeSince = rest.cutBefore
 	}
 	return rest.mergeInto(groups), c, nil
+}
+
+// endsBeforeNewest reports whether a period's end leaves out enough of the newest groups to make room for older ones.
+func (svc *Service) endsBeforeNewest(end, horizon time.Time, newest []*Group) bool {
+	if end.IsZero() {
+		return false
+	}
+	inPeriod := 0
+	for _, g := range newest {
+		if g.First.Before(end) {
+			inPeriod++
+		}
+	}
+	return !end.After(horizon) || inPeriod < min(len(newest), svc.older.maxParts)
+}
+
+// listArrivedAfter returns the groups of a query whose newest alert has arrived after a time.
+func (svc *Service) listArrivedAfter(horizon time.Time, groups []*Group, q storeQuery) (list []*Group) {
+	for _, g := range groups {
+		if g.Received.After(horizon) && g.hasAlertsIn(q.from, q.to) && q.scope.Covers(svc.cfg.Tree, g.Origin) {
+			list = append(list, g)
+		}
+	}
+	return list
+}
+
+// loadStored returns nil if the event store fails or is still being read. The groups in memory are shown even then.
+func (svc *Service) loadStored(
+	ctx context.Context, f *Filter, q storeQuery, filter *groupFilter,
+) (_ *storeResult, isLoading bool) {
+	load := svc.older.load
+	if f.NoWait {
+		load = svc.older.loadBriefly
+	}
+	result, err := load(ctx, q, filter)
+	if err != nil && !errors.Is(err, ErrNoStore) && ctx.Err() == nil {
+		svc.cfg.Logger.Warn("older alerts could not be read from the event store", "error", err)
+	}
+	return result, result == nil && err == nil
 }

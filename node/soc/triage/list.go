@@ -84,6 +84,7 @@ type Filter struct {
 	OnlyInMemory bool
 
 	wanted *groupFilter // the groups that matter if the period has too many; nil: the urgent ones
+	isList bool         // a person may narrow the period to reach the groups that are too many
 }
 
 // SortBy is a field by which groups or buckets can be sorted. A bucket aggregates the groups of one rule, attacker,
@@ -110,7 +111,7 @@ type Query struct {
 //
 // Facets holds, for each filterable attribute, the number of groups with each value. An attribute is counted with all
 // filters applied except its own. Bars is a histogram of the groups over time. If Partial is set, groups before that
-// time may be missing.
+// time may be missing. Total includes them only if TotalComplete is set.
 //
 // With Query.Fold, Groups holds the first group of each line, and Folded holds the others under the first group's ID.
 // With Query.By, Buckets replaces Groups. In both cases, Rows is the number of lines or buckets on all pages together.
@@ -124,6 +125,8 @@ type Listing struct {
 	To      time.Time          `json:"to"`
 	Partial time.Time          `json:"partial,omitzero" doc:"before this moment groups are missing: they are too many, or the event store does not answer"`
 	Loading bool               `json:"loading,omitempty" doc:"with no_wait: groups are still being loaded, so ask again"`
+
+	TotalComplete bool `json:"total_complete,omitempty" doc:"with partial: total also counts the missing groups"`
 
 	FurtherSteps int `json:"further_steps,omitempty" doc:"subtract it from total to count one CVE between two hosts once a day"`
 
@@ -170,6 +173,7 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 	if err != nil {
 		return out, err
 	}
+	svc.countMissingGroups(ctx, &q.Filter, rows, &out)
 	out.FurtherSteps = countFurtherSteps(rows)
 	if q.By != "" {
 		out.fillBuckets(rows, &q, sortOrder, now)
@@ -177,6 +181,36 @@ func (svc *Service) Search(ctx context.Context, me Person, q Query) (Listing, er
 		out.fillRows(rows, &q, sortOrder, now)
 	}
 	return out, nil
+}
+
+// countMissingGroups has the event store count the groups of a partial listing. The store knows nothing of states and
+// of most other conditions, so the filter must have none.
+func (svc *Service) countMissingGroups(ctx context.Context, f *Filter, rows []row, out *Listing) {
+	hasConditions := f.wanted != nil || f.Attack != ""
+	if out.Partial.IsZero() || out.Loading || hasConditions || f.OnlyInMemory || svc.cfg.CountStored == nil {
+		return
+	}
+	q := storeQuery{scope: f.Scope, from: out.From.UTC(), to: f.To.UTC(), onlyCounts: true}
+	// Pages ask every few seconds for a period that moves with the clock. They share the count of one minute.
+	if f.To.IsZero() && (f.From.IsZero() || f.NoWait) {
+		q.from = q.from.Truncate(time.Minute)
+	}
+	var stored *storeResult
+	stored, out.Loading = svc.loadStored(ctx, f, q, nil)
+	if stored == nil {
+		return
+	}
+	total := stored.count
+	for _, r := range rows {
+		if r.group.Last.Before(q.from) { // it is listed because it has arrived late
+			total++
+		}
+	}
+	// A count below that of the groups at hand comes from a store that is still being filled.
+	if total >= out.Total {
+		out.Total = total
+		out.TotalComplete = true
+	}
 }
 
 // row is a group with its triage status, which includes the assignee and any blocks. state is only the triage state,
@@ -200,6 +234,7 @@ func (svc *Service) selectRows(ctx context.Context, me Person, f *Filter, now ti
 	if err != nil {
 		return nil, Listing{}, err
 	}
+	f.isList = true
 	f.wanted, err = svc.newListFilter(me, *f)
 	if err != nil {
 		return nil, Listing{}, err
@@ -298,7 +333,9 @@ func (svc *Service) groupsInPeriod(
 	if err != nil {
 		return nil, out, err
 	}
-	out.Partial = covered.completeSince
+	if covered.completeSince.After(out.From) {
+		out.Partial = covered.completeSince
+	}
 	out.Loading = covered.isLoading
 	out.FacetsPartial = covered.isFiltered
 	// One pass does both, because few groups are in the processor's cache.

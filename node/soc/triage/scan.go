@@ -34,6 +34,17 @@ type groupFilter struct {
 	isExhaustive bool
 }
 
+// apply returns the groups that the filter keeps. It reuses the slice.
+func (f *groupFilter) apply(groups []*Group) ([]*Group, error) {
+	if f.keepPart != nil {
+		groups = slices.DeleteFunc(groups, func(g *Group) bool { return !f.keepPart(g) })
+	}
+	if f.keepGroups == nil {
+		return groups, nil
+	}
+	return f.keepGroups(groups)
+}
+
 // newUrgentFilter serves the callers that need every group. They get at least all high and critical ones.
 func newUrgentFilter() *groupFilter {
 	return &groupFilter{
@@ -134,17 +145,23 @@ func (c *storeCache) readDay(ctx context.Context, scope Scope, start time.Time, 
 	byID := map[ID]*Group{}
 	parts := 0
 	isWhole = true
-	err := c.alerts.Stored(ctx, selection, start, start.Add(day), maxPartsPerDay, func(part *Group) {
+	reading, stopReading := context.WithCancel(ctx)
+	defer stopReading()
+	err := c.alerts.Stored(reading, selection, start, start.Add(day), maxPartsPerDay, func(part *Group) {
 		parts++
 		part.ID = part.ComputeID()
 		switch {
 		case filter.keepPart != nil && !filter.keepPart(part):
 		case len(byID) >= 2*c.maxParts && byID[part.ID] == nil:
 			isWhole = false
+			stopReading() // the rest is older, and has no room either
 		default:
 			addPart(byID, part)
 		}
 	})
+	if !isWhole {
+		err = ctx.Err()
+	}
 	groups := slices.Collect(maps.Values(byID))
 	if err == nil && filter.keepGroups != nil {
 		groups, err = filter.keepGroups(groups)

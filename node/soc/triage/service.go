@@ -29,7 +29,7 @@ type Alerts interface {
 	// CountUnread returns how many alerts were committed after those of the last ReadNew that has returned. It may be
 	// called at any time.
 	CountUnread() uint64
-	// Stored reports up to limit of the newest groups of a selection. The period covers whole days.
+	// Stored reports up to limit of the newest groups of a selection.
 	Stored(ctx context.Context, selection Selection, from, to time.Time, limit int, visit func(*Group)) error
 }
 
@@ -41,6 +41,9 @@ type Config struct {
 	Logger *slog.Logger
 	Log    actlog.Log
 	Alerts Alerts
+	// CountStored returns how many groups have alerts in the event store from a time on, and before another unless that
+	// is zero. If it is nil, lists count only the groups that they have read.
+	CountStored func(ctx context.Context, scope Scope, from, to time.Time) (int, error)
 	// WaitApplied waits until this node has applied all commits.
 	WaitApplied func(ctx context.Context)
 	// Blockable returns an error if the address must not be blocked.
@@ -109,7 +112,7 @@ func New(cfg Config) *Service {
 			groups:    map[ID]*Group{},
 			derived:   map[ID]bool{},
 		},
-		older: storeCache{alerts: cfg.Alerts, maxParts: maxParts, loader: newLoader()},
+		older: storeCache{alerts: cfg.Alerts, countStored: cfg.CountStored, maxParts: maxParts, loader: newLoader()},
 	}
 }
 

@@ -22,20 +22,22 @@ const (
 // storeCache queries the event store and caches the results briefly, because the console repeats the same query for its
 // filter counts and for each page.
 type storeCache struct {
-	alerts   Alerts
-	loader   loader
-	maxParts int // of one result
+	alerts      Alerts
+	countStored func(ctx context.Context, scope Scope, from, to time.Time) (int, error)
+	loader      loader
+	maxParts    int // of one result
 
 	queryMu ctxsync.Mutex // lets one query run at a time
 	mu      sync.Mutex
 	results []*storeResult // the least recently used first
 }
 
-// storeQuery selects the groups of some sites on whole days.
+// storeQuery selects the groups of some sites in a period.
 type storeQuery struct {
-	scope     Scope
-	from, to  time.Time
-	filterKey string // of a groupFilter; "" for none
+	scope      Scope
+	from, to   time.Time
+	filterKey  string // of a groupFilter; "" for none
+	onlyCounts bool   // the groups are counted, not read
 }
 
 // newStoreQuery returns the query for the days that a period covers.
@@ -53,6 +55,8 @@ type storeResult struct {
 	// The groups are of the days from firstDay up to endDay.
 	firstDay, endDay time.Time
 	cutBefore        time.Time // groups before it may be missing; zero if none is
+	oldest           time.Time // of the parts that readNewest has read
+	count            int       // the answer to a query that only counts
 }
 
 func (r *storeResult) markCut(before time.Time) { r.cutBefore = timeutil.Later(r.cutBefore, before) }
@@ -146,9 +150,12 @@ func (c *storeCache) load(ctx context.Context, q storeQuery, filter *groupFilter
 	}
 	result := &storeResult{query: q, indexes: map[ID]int{}}
 	var err error
-	if filter == nil {
+	switch {
+	case q.onlyCounts:
+		err = c.countGroups(ctx, result)
+	case filter == nil:
 		err = c.readNewest(ctx, result)
-	} else {
+	default:
 		err = c.scanDays(ctx, result, filter)
 	}
 	if err != nil {
@@ -159,18 +166,29 @@ func (c *storeCache) load(ctx context.Context, q storeQuery, filter *groupFilter
 	return result, nil
 }
 
+// countGroups sets the result's count. One that takes too long stays zero, and is cached like any other.
+func (c *storeCache) countGroups(ctx context.Context, result *storeResult) (err error) {
+	limited, cancel := context.WithTimeout(ctx, maxScanTime)
+	defer cancel()
+	q := result.query
+	result.count, err = c.countStored(limited, q.scope, q.from, q.to)
+	if limited.Err() != nil {
+		return ctx.Err()
+	}
+	return err
+}
+
 // readNewest fills the result with the newest groups, up to the limit.
 func (c *storeCache) readNewest(ctx context.Context, result *storeResult) error {
 	q := result.query
 	byID := map[ID]*Group{}
-	var oldest time.Time
 	err := c.alerts.Stored(ctx, Selection{Scope: q.scope}, q.from, q.to, c.maxParts, func(part *Group) {
-		oldest = timeutil.Earlier(oldest, part.Last)
+		result.oldest = timeutil.Earlier(result.oldest, part.Last)
 		_, merged := addPart(byID, part)
 		result.put(merged)
 	})
 	if result.partCount >= c.maxParts {
-		result.markCut(timeutil.Earlier(dayOf(oldest).Add(day), q.to))
+		result.markCut(timeutil.Earlier(dayOf(result.oldest).Add(day), q.to))
 	}
 	return err
 }

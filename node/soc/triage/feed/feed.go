@@ -52,10 +52,14 @@ type Feed struct {
 	alertsSkipped   atomic.Uint64
 }
 
+// keyFields identify a group within its day.
+const keyFields = "fengsui.site, rule.ruleset, rule.id, threat.indicator.name, " +
+	"fengsui.alert.entity, source.ip, destination.ip"
+
 // groupingQuery aggregates alerts by group key, outcome and day, and keeps the fields of each group's newest alert. Its
-// arguments are the UTC offset at which days begin, the name of the entity field, and the maximum number of groups.
+// arguments are the UTC offset at which days begin, and the maximum number of groups.
 const groupingQuery = `| math floor((_time + %s) / 1d) as day
-| stats by (fengsui.site, rule.ruleset, rule.id, threat.indicator.name, %s, source.ip, destination.ip, rule.metadata.fengsui_outcome, day)
+| stats by (` + keyFields + `, rule.metadata.fengsui_outcome, day)
 	sum(event.count) matches, min(_time) oldest, max(_time) latest, max(event.severity) gravest,
 	row_max(_time, _msg, event.sequence, event.ingested, rule.category, source.port, destination.port, network.transport, network.protocol,
 		rule.metadata.fengsui_*, rule.metadata.title_zh, rule.metadata.attack_stage, rule.metadata.mitre_*,
@@ -71,8 +75,26 @@ func (f *Feed) Stored(
 	if f.Store == nil {
 		return triage.ErrNoStore
 	}
+	query := f.formatScope(selection.Scope)
+	query += formatConditions(query, &selection)
+	return readInPortions(from, to, limit, func(start, end time.Time, limit int) (count int, err error) {
+		portion := victorialogs.Query{
+			Query: query + fmt.Sprintf(groupingQuery, triage.DayOffset, limit),
+			Start: start,
+			End:   end,
+		}
+		err = f.queryGroups(ctx, portion, func(g *triage.Group) {
+			count++
+			emit(g)
+		})
+		return count, err
+	})
+}
+
+// formatScope returns a filter for the alerts of a scope.
+func (f *Feed) formatScope(scope triage.Scope) string {
 	query := fmt.Sprintf("{event.dataset=%q,%s=%q} ", alertcodec.KindAlert, event.Node, f.Node)
-	if site, excludesSubtree := selection.Scope.Site(); excludesSubtree {
+	if site, excludesSubtree := scope.Site(); excludesSubtree {
 		query += fmt.Sprintf("%s:=%q ", event.Site, site)
 	} else if site != "" {
 		query += fmt.Sprintf("(%s:=%q*", event.Site, site.Prefix())
@@ -83,19 +105,7 @@ func (f *Feed) Stored(
 		}
 		query += ") "
 	}
-	query += formatConditions(query, &selection)
-	return readInPortions(from, to, limit, func(start, end time.Time, limit int) (count int, err error) {
-		portion := victorialogs.Query{
-			Query: query + fmt.Sprintf(groupingQuery, triage.DayOffset, event.AlertEntity, limit),
-			Start: start,
-			End:   end,
-		}
-		err = f.queryGroups(ctx, portion, func(g *triage.Group) {
-			count++
-			emit(g)
-		})
-		return count, err
-	})
+	return query
 }
 
 // formatConditions returns filters that drop only whole groups, so that the counts of the others stay right. base

@@ -90,6 +90,7 @@ func (m *Module) openTriage() error {
 		FollowUnbundled:    m.Decisions.FollowUnbundled,
 		History:            m.Decisions.History,
 		Alerts:             alerts,
+		CountStored:        alerts.CountStored,
 		WaitApplied:        m.WaitApplied, // waits until this node has applied all committed ledger entries
 		Blockable:          m.blocking.Service.CheckBlockable,
 		BeginAdmission:     func() (triage.Admission, error) { return m.blocking.Service.BeginAdmission() },

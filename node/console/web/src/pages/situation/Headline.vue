@@ -44,7 +44,9 @@ const answer = computed(() => {
     <p class="second limits">
       <i18n-t
         v-if="situation.groups"
-        :keypath="situation.groups.partial ? 'headline.groups_at_least' : 'headline.groups'"
+        :keypath="
+          situation.groups.partial && !situation.groups.total_complete ? 'headline.groups_at_least' : 'headline.groups'
+        "
         :plural="situation.groups.total"
         tag="span"
         scope="global"
