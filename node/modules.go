@@ -116,7 +116,8 @@ func assemble(opt Options) *Node {
 	addModule(n, regionmapmod.New())
 	addModule(n, exchangemod.New(cases))
 	reports := addModule(n, reportmod.New(n.tree, n.records, blocking, search, dispatch, triage, cases))
-	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch))
+	search.Hooks.DailyTotals = reports
+	addModule(n, dashboardmod.New(n.tree, n.policy, n.records, dispatch, reports))
 
 	// The features, which build on the layers above.
 	intel := addModule(n, threatintelmod.New(n.tree, n.policy, n.events, n.detection, dispatch, masking, n.records,

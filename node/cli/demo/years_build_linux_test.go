@@ -40,7 +40,6 @@ func listSourceEdits() []sourceEdit {
 		// A node keeps two snapshots, which a real load gives it within days.
 		{"node/site/mesh/mesh.go", `cfg\.SnapshotBytes = `, fmt.Sprintf("cfg.SnapshotEntries = 8192 / %d; ${0}", loadDivisor)},
 		scaleConstant("cascade/acts/table.go", "quotaBytesMax"),
-		scaleConstant("node/siem/alertindex/rollup.go", "rollupCountersMax"),
 		scaleConstant("node/siem/blocking/admission.go", "maxOwnOrders"),
 		scaleConstant("node/siem/blocking/orders/maintain.go", "maxHistory"),
 		scaleConstant("node/soc/decisionlog/history.go", "maxCachedActs"),

@@ -106,10 +106,6 @@ func searchLimits() Feature {
 		Description: Text{"time range of a [full scan](../en/search.md#limits)", "[全量扫描](../zh/search.md#限制)的时间范围"},
 		Default:     Text{"7 days; with an API token 1", "7 天；API 令牌为 1 天"},
 	}, {
-		Description: Text{"daily counts of alerts in memory, by site, severity, category and unit", "内存中按站点、级别、类别和单位的每日告警计数"},
-		Value:       1_000_000, Source: "node/siem/alertindex.rollupCountersMax",
-		WhenReached: Text{"The oldest days are counted in the event store, which takes longer.", "最早的日期改在事件存储中统计，用时更长。"},
-	}, {
 		Description: Text{"groups of statistics that a site passes on", "每个站点上报的统计分组"},
 		Value:       10_000, Source: "node/storage/eventstore/groups.GroupsMax",
 		WhenReached: keepsFirst,

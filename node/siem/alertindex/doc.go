@@ -5,8 +5,6 @@
 // a little before that, and sends the alerts whose ids the store lacks. It does the same whenever the store's
 // database process has exited. In this way it also fills an empty store from the ledger's archive files.
 //
-// A [Rollup] caches daily counts of the stored alerts, so that the statistics of a long period need not read them.
-//
 // # Concurrency
 //
 // Mirror.Run must be called only once. All other methods are safe for concurrent use.

@@ -3,15 +3,12 @@
 package eventsmod
 
 import (
-	"context"
 	"slices"
 	"time"
 
-	"fengsui/federation/task"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
-	"fengsui/node/siem/alertindex"
 	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/site/mesh"
@@ -36,8 +33,6 @@ type Module struct {
 	Pump *eventstore.Pump
 	// Index copies alerts from the ledger into the store.
 	Index *AlertIndex
-	// Rollup holds daily counts of the alerts in the store.
-	Rollup *alertindex.Rollup
 
 	nodes  *victorialogs.Replicated // the store's remote storage nodes; nil if there are none
 	refill *refill.Service          // resends events that storage nodes have lost; nil without them
@@ -89,7 +84,7 @@ func (m *Module) open(h *module.Host) error {
 				Name:   "alerts for the store",
 				Order:  140,
 				Budget: 3 * time.Second,
-				Run:    func(ctx context.Context) error { return task.Alongside(ctx, m.Index.Run, m.refreshRollup) },
+				Run:    m.Index.Run,
 				Why:    "the ledger has them all",
 			},
 			lifecycle.Service{

@@ -10,7 +10,6 @@ import (
 
 	"fengsui/capture/event"
 	"fengsui/federation/task"
-	"fengsui/node/infra/background"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/siem/alertindex"
 	"fengsui/node/storage/eventstore"
@@ -35,17 +34,6 @@ type AlertIndex struct {
 func (a *AlertIndex) Run(ctx context.Context) error {
 	task.Each(ctx, a.copiers, func(ctx context.Context, m *alertindex.Mirror) { _ = m.Run(ctx) }) // it never fails
 	return nil
-}
-
-// refreshRollup counts the alerts of past days until ctx ends.
-func (m *Module) refreshRollup(ctx context.Context) {
-	m.Jobs.Run(ctx, background.Job{
-		Name:      "count the alerts of past days",
-		Pass:      background.Every(5*time.Minute, m.Rollup.Refresh),
-		EveryNode: true,
-		NoAlarm:   true,
-		Delay:     time.Minute, // a restart has more urgent work
-	})
 }
 
 // IsUpToDate reports whether every copy of the store has all alerts. If not, a search reads the ledger. A copy on

@@ -74,7 +74,6 @@ func (m *Module) openEvents() (err error) {
 	// The alert index writes the alerts from the ledger, the site's replicated database, into the store. Its field
 	// copiers holds one writer for each copy. m.nodes is nil unless the store runs on separate storage nodes.
 	m.Index = &AlertIndex{storageNodes: m.nodes}
-	m.Rollup = alertindex.NewRollup(m.Store, cfg.Node)
 	for i, store := range copies {
 		follower := m.records.Feed.Follow(fmt.Sprintf("copy %d of the event store", i+1), alertfeed.Always)
 		copyIndex := alertindex.New(follower, store, cfg.Node, log)

@@ -74,7 +74,7 @@ func (r *Reader) findLastBefore(ctx context.Context, stream *journal.StreamState
 	selection := &archiver.Selection{Origin: r.isOwnSite}
 	for position, isEnd := runs[first].First, false; !isEnd; {
 		var entries []*journal.Entry
-		entries, position, isEnd, err = r.readSelectedPage(ctx, stream.Class, position, false /* backward */, selection)
+		entries, position, isEnd, err = r.readSelectedPage(ctx, stream.Class, position, false /* backward */, selection, nil)
 		if err != nil {
 			return 0, err
 		}

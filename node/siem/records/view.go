@@ -25,11 +25,11 @@ const pageBytes = 256 << 10
 func (r *Reader) readPage(
 	ctx context.Context, class wire.Class, position uint64, backward bool,
 ) (list []*journal.Entry, next uint64, end bool, err error) {
-	return r.readSelectedPage(ctx, class, position, backward, nil, func(*journal.Run) {})
+	return r.readSelectedPage(ctx, class, position, backward, nil, nil)
 }
 
 // readSelectedPage is like readPage. With a selection, it reads the archive as archiver.Manager.Select does.
-// It calls noteRun for each run that it finds moved to the archive, or expired.
+// It calls noteRun, which may be nil, for each run that it finds moved to the archive, or expired.
 func (r *Reader) readSelectedPage(
 	ctx context.Context, class wire.Class, position uint64, backward bool, selection *archiver.Selection,
 	noteRun func(*journal.Run),
@@ -54,7 +54,9 @@ func (r *Reader) readSelectedPage(
 		if run == nil {
 			return page.Entries, page.Next, page.End, nil
 		}
-		noteRun(run)
+		if noteRun != nil {
+			noteRun(run)
+		}
 		if !run.Expired {
 			list, err = r.readArchived(ctx, run, page.Next, backward, selection)
 		}
@@ -250,4 +252,12 @@ func (r *Reader) findRetainedEnd(class wire.Class) (position uint64, err error) 
 		return err
 	})
 	return position, err
+}
+
+func (r *Reader) listRuns(class wire.Class) (runs []*journal.Run, err error) {
+	err = r.cfg.Ledger.View(func(b *bbolt.Bucket) error {
+		runs, err = journal.Runs(b, class, 0)
+		return err
+	})
+	return runs, err
 }

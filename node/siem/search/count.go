@@ -30,11 +30,11 @@ func (s *Site) newAlertSearch(ctx context.Context, q *wire.Query, sites []identi
 
 // countAlerts returns the number of matches for each site of a search from newAlertSearch, and the query's aggregation.
 func (s *eventSearch) countAlerts(sites []identity.Site) (matched map[identity.Site]uint64, stats *wire.Aggregates, err error) {
-	matched, stats, err = s.sumRollup(sites)
+	matched, stats, err = s.sumTotals(sites)
 	if matched != nil {
 		return matched, stats, err
 	}
-	// The store answers whatever the rollup cannot, also if the rollup has failed.
+	// The store answers whatever the daily totals cannot, also if reading them has failed.
 	matched = map[identity.Site]uint64{}
 	for _, site := range sites {
 		matched[site] = 0

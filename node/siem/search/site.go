@@ -15,7 +15,6 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/privacy"
-	"fengsui/node/siem/alertindex"
 	"fengsui/node/siem/records"
 	"fengsui/node/storage/eventstore/logsql"
 	"fengsui/node/storage/victorialogs"
@@ -34,7 +33,7 @@ type Site struct {
 	Records *records.Reader
 	Store   *victorialogs.Store        // nil: this node stores no events
 	Mirror  Mirror                     // nil: alerts are not copied to the event store
-	Rollup  *alertindex.Rollup         // nil: the event store counts all alerts itself
+	Totals  DailyTotals                // nil: the event store counts all alerts itself
 	Node    string                     // site/node, as the store names this node
 	Seals   *privacy.Seals             // encrypts values in the store; nil: none are encrypted
 	Masking func() *privacy.Transforms // masking rules for queries from other sites; nil: no masking
@@ -42,6 +41,8 @@ type Site struct {
 	// MissingLogsReason returns why the copies of some logs cannot be searched. If it is nil or returns "", all logs
 	// can be searched.
 	MissingLogsReason func() string
+
+	minTotalsAlerts uint64 // 0: defaultMinTotalsAlerts
 }
 
 // Mirror reports whether the event store has a copy of every alert in the ledger, the site's replicated primary store.

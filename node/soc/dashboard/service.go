@@ -3,17 +3,17 @@ package dashboard
 import (
 	"context"
 	"maps"
-	"sync"
 	"time"
 
 	"fengsui/federation/task"
-	"fengsui/internal/chinatime"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/api"
+	"fengsui/node/soc/stats/daily"
 )
 
 const (
 	historyDays = 30
-	originsMax  = 4096 // distinct sites
+	originsMax  = 4096 // distinct sites per minute
 	// distinct values per minute and aspect (such as source address), so that a wide scan cannot exhaust memory
 	valuesMax     = 2048
 	valueBytesMax = 256
@@ -21,7 +21,6 @@ const (
 	maxClockAhead = 10 * time.Minute
 
 	secondsPerMinute = 60
-	secondsPerHour   = 3600
 )
 
 // Source calls onAlert for alerts that it has not delivered before and that are not older than since, and stops after
@@ -32,12 +31,11 @@ type Source func(ctx context.Context, since time.Time, limit int, onAlert func(*
 // api.Levels holds one count for each severity level.
 type Service struct {
 	source     Source
+	totals     *daily.Service
 	hasBacklog chan struct{} // wakes Run
 
-	mu         sync.Mutex
-	hours      map[string]map[int64]api.Levels // by origin, then by hours since 1970
-	minutes    map[int64]*minuteCounts         // of the last hour, by minutes since 1970
-	overflowed bool                            // alerts were left out because there were more than originsMax origins
+	mu      ctxsync.Mutex
+	minutes map[int64]*minuteCounts // of the last hour, by minutes since 1970
 }
 
 // The aspects by which the last hour's alerts are counted.
@@ -56,15 +54,15 @@ type originValue struct{ origin, text string }
 type minuteCounts struct {
 	byOrigin   map[string]api.Levels
 	values     [numAspects]map[originValue]uint64
-	overflowed bool // a value was left out because of valuesMax or valueBytesMax
+	overflowed bool // a value was left out because of originsMax, valuesMax or valueBytesMax
 }
 
 // New returns a Service over a site's alerts.
-func New(source Source) *Service {
+func New(source Source, totals *daily.Service) *Service {
 	return &Service{
 		source:     source,
+		totals:     totals,
 		hasBacklog: make(chan struct{}, 1),
-		hours:      map[string]map[int64]api.Levels{},
 		minutes:    map[int64]*minuteCounts{},
 	}
 }
@@ -82,14 +80,16 @@ func (s *Service) Run(ctx context.Context) error {
 }
 
 func (s *Service) countBacklog(ctx context.Context) {
-	s.mu.Lock()
+	if s.mu.Lock(ctx) != nil {
+		return
+	}
 	defer s.mu.Unlock()
 	_, _ = s.countPortion(ctx, windowAt(time.Now())) // the next caller gets the same error
 }
 
 // countPortion counts some unread alerts, and wakes Run if more are left. The caller holds mu.
 func (s *Service) countPortion(ctx context.Context, w window) (complete bool, err error) {
-	complete, err = s.source(ctx, w.monthStart, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
+	complete, err = s.source(ctx, w.hourStart, alertsPerCall, func(a *api.Alert) { s.count(a, w) })
 	if err == nil && !complete {
 		task.Signal(s.hasBacklog)
 	}
@@ -101,7 +101,9 @@ func (s *Service) countPortion(ctx context.Context, w window) (complete bool, er
 func (s *Service) Situation(
 	ctx context.Context, now time.Time, include func(origin string) bool,
 ) (api.Situation, error) {
-	s.mu.Lock()
+	if err := s.mu.Lock(ctx); err != nil {
+		return api.Situation{}, err
+	}
 	defer s.mu.Unlock()
 	w := windowAt(now)
 	s.dropExpired(w)
@@ -109,25 +111,22 @@ func (s *Service) Situation(
 	if err != nil {
 		return api.Situation{}, err
 	}
-	// Counting tells the caller to ask again, because some alerts have not been read yet. LowerBounds means that a
-	// limit was exceeded, so the true counts may be higher.
-	out := api.Situation{Since: w.hourStart, Counting: !complete, LowerBounds: s.overflowed}
-	s.sumHours(&out, w, include)
+	// Counting tells the caller to ask again, because some alerts have not been read yet.
+	out := api.Situation{Since: w.hourStart, Counting: !complete, Sites: map[string]api.SiteAlerts{}}
 	s.sumMinutes(&out, include)
-	return out, nil
+	err = s.sumTotals(ctx, &out, w, include)
+	return out, err
 }
 
 // window holds the current time and the starts of the last hour, the last 24 hours and the last historyDays days.
 type window struct{ now, hourStart, dayStart, monthStart time.Time }
 
 func windowAt(now time.Time) window {
-	// Days begin at midnight in China. Truncate works in UTC, so shift the time there and back.
-	midnight := now.Add(chinatime.Offset).Truncate(24 * time.Hour).Add(-chinatime.Offset)
 	return window{
 		now:        now,
 		hourStart:  now.Truncate(time.Minute).Add(-time.Hour),
 		dayStart:   now.Truncate(time.Hour).Add(-23 * time.Hour),
-		monthStart: midnight.Add(-(historyDays - 1) * 24 * time.Hour),
+		monthStart: (daily.DayOf(now) - (historyDays - 1)).Start().In(now.Location()),
 	}
 }
 
@@ -135,12 +134,6 @@ func (s *Service) dropExpired(w window) {
 	maps.DeleteFunc(s.minutes, func(minute int64, _ *minuteCounts) bool {
 		return minute*secondsPerMinute < w.hourStart.Unix()
 	})
-	for origin, hours := range s.hours {
-		maps.DeleteFunc(hours, func(hour int64, _ api.Levels) bool { return hour*secondsPerHour < w.monthStart.Unix() })
-		if len(hours) == 0 {
-			delete(s.hours, origin)
-		}
-	}
 }
 
 func (s *Service) count(a *api.Alert, w window) {
@@ -148,24 +141,7 @@ func (s *Service) count(a *api.Alert, w window) {
 	if at.After(a.Received) { // a sensor whose clock is ahead must not hide its alerts in the future
 		at = a.Received
 	}
-	if at.Before(w.monthStart) || at.After(w.now.Add(maxClockAhead)) {
-		return
-	}
-	if s.hours[a.Origin] == nil {
-		if len(s.hours) == originsMax {
-			s.overflowed = true
-			return
-		}
-		s.hours[a.Origin] = map[int64]api.Levels{}
-	}
-	// singleAlert counts this alert at its level, which is clamped to the valid range.
-	var singleAlert api.Levels
-	level := min(max(a.Level, 1), len(singleAlert))
-	singleAlert[level-1] = 1
-	hours := s.hours[a.Origin]
-	hour := at.Unix() / secondsPerHour
-	hours[hour] = addLevels(hours[hour], singleAlert)
-	if at.Before(w.hourStart) {
+	if at.Before(w.hourStart) || at.After(w.now.Add(maxClockAhead)) {
 		return
 	}
 	minute := at.Unix() / secondsPerMinute
@@ -177,7 +153,13 @@ func (s *Service) count(a *api.Alert, w window) {
 		}
 		s.minutes[minute] = m
 	}
-	m.byOrigin[a.Origin] = addLevels(m.byOrigin[a.Origin], singleAlert)
+	levels, isKnown := m.byOrigin[a.Origin]
+	if !isKnown && len(m.byOrigin) == originsMax {
+		m.overflowed = true
+		return
+	}
+	levels[min(max(a.Level, 1), len(levels))-1]++
+	m.byOrigin[a.Origin] = levels
 	for aspect, text := range [numAspects]string{
 		byKind:     a.Category,
 		bySource:   a.SrcIP,

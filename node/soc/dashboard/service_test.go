@@ -8,19 +8,26 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/soc/stats/daily"
+	"fengsui/node/soc/stats/daily/dailytest"
 )
 
 // afternoon is 14:32 in Beijing.
 func afternoon() time.Time { return time.Date(2026, 12, 17, 6, 32, 6, 0, time.UTC) }
 
-func boardOf(list []api.Alert) *Service {
+func boardOf(t *testing.T, list []api.Alert) *Service {
+	totals := dailytest.New(t, "440100")
+	for _, a := range list {
+		totals.Raise(dailytest.NewAttack(identity.Site(a.Origin), a.Time, a.Level, a.SrcIP), "")
+	}
 	return New(func(_ context.Context, _ time.Time, _ int, take func(*api.Alert)) (bool, error) {
 		for ; len(list) > 0; list = list[1:] {
 			take(&list[0])
 		}
 		return true, nil
-	})
+	}, totals.Service)
 }
 
 func alertOf(origin string, level int, ago time.Duration, source string) api.Alert {
@@ -46,7 +53,7 @@ func ask(t *testing.T, b *Service, later time.Duration, only string) api.Situati
 }
 
 func TestAlertsCountWhenTheyHappened(t *testing.T) {
-	b := boardOf([]api.Alert{
+	b := boardOf(t, []api.Alert{
 		alertOf("440106", 1, time.Minute, "a"),
 		alertOf("440106", 4, 50*time.Minute, "b"),
 		alertOf("440106", 2, 14*time.Hour, "c"), // just after midnight
@@ -76,7 +83,7 @@ func TestAlertsCountWhenTheyHappened(t *testing.T) {
 	if s = ask(t, b, 20*time.Minute, ""); s.Sites["440106"].Hour != (api.Levels{1}) {
 		t.Errorf("20 minutes later: %v", s.Sites)
 	}
-	if ask(t, b, 31*24*time.Hour, ""); len(b.hours)+len(b.minutes) > 0 {
+	if ask(t, b, 31*24*time.Hour, ""); len(b.minutes) > 0 {
 		t.Error("a month later something is still held")
 	}
 }
@@ -86,7 +93,7 @@ func TestFloodOfSourcesIsBoundedAndTold(t *testing.T) {
 	for i := range 2 * valuesMax {
 		flood = append(flood, alertOf("440106", 4, 0, strconv.Itoa(i)))
 	}
-	b := boardOf(flood)
+	b := boardOf(t, flood)
 	s := ask(t, b, 0, "")
 	if held := len(b.minutes[afternoon().Unix()/60].values[bySource]); !s.LowerBounds || held != valuesMax ||
 		s.Kinds[0].Count != 2*valuesMax {
@@ -104,7 +111,7 @@ func TestCountingGoesOnWithoutACaller(t *testing.T) {
 				take(&api.Alert{Origin: "440106", Level: 1, Time: time.Now(), Received: time.Now()})
 			}
 			return left == 0, nil
-		})
+		}, dailytest.New(t, "440100").Service)
 		go func() { _ = s.Run(t.Context()) }()
 		synctest.Wait()
 		if left != portions {
@@ -112,10 +119,41 @@ func TestCountingGoesOnWithoutACaller(t *testing.T) {
 		}
 		for _, want := range []uint64{1, portions} {
 			got, err := s.Situation(t.Context(), time.Now(), func(string) bool { return true })
-			if err != nil || got.Sites["440106"].Day[0] != want || got.Counting != (want < portions) {
+			if err != nil || got.Sites["440106"].Hour[0] != want || got.Counting != (want < portions) {
 				t.Errorf("got %v, counting %v, %v; want %d alerts", got.Sites, got.Counting, err, want)
 			}
 			synctest.Wait()
+		}
+	})
+}
+
+func TestDaysComeFromTheTotalsOnceTheseAreFilled(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		totals := dailytest.New(t, "440100", func(c *daily.Config) { c.AlertsPerPass = 5 })
+		for daysAgo := historyDays - 1; daysAgo >= 0; daysAgo-- {
+			totals.Raise(dailytest.NewAttack("440106", time.Now().AddDate(0, 0, -daysAgo), 2, "192.0.2.1"), "")
+		}
+		s := New(func(_ context.Context, since time.Time, _ int, _ func(*api.Alert)) (bool, error) {
+			if age := time.Since(since); age > time.Hour+time.Minute {
+				t.Errorf("the ledger is read for the last %s, want an hour", age)
+			}
+			return true, nil
+		}, totals.Service)
+		includeAll := func(string) bool { return true }
+
+		got, err := s.Situation(t.Context(), time.Now(), includeAll)
+		if err != nil || !got.Counting {
+			t.Errorf("before the totals are filled: counting = %t, error %v; want true", got.Counting, err)
+		}
+		totals.StoreAll()
+		got, err = s.Situation(t.Context(), time.Now(), includeAll)
+		if err != nil || got.Counting {
+			t.Fatalf("after the totals are filled: counting = %t, error %v; want false", got.Counting, err)
+		}
+		for _, d := range got.Days {
+			if want := (api.Levels{0, 1}); d.Levels != want {
+				t.Errorf("%s: got %v, want %v", d.At, d.Levels, want)
+			}
 		}
 	})
 }

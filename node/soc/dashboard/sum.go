@@ -2,15 +2,20 @@ package dashboard
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/soc/stats/daily"
 )
 
 const (
 	topMax   = 10
 	zonesMax = 64
+	// daysAhead is how many future days are read, because a site whose clock is ahead has its alerts there.
+	daysAhead = 7
 )
 
 // timeSeries holds alert counts for consecutive time steps of equal length.
@@ -39,41 +44,52 @@ func (s timeSeries) add(at time.Time, levels api.Levels) bool {
 	return true
 }
 
-// sumHours fills in the alert counts by hour, by day and by site. It counts only the alerts of sites for which
+// sumTotals fills in the alert counts by hour, by day and by site. It counts only the alerts of sites for which
 // includeSite returns true.
-func (s *Service) sumHours(out *api.Situation, w window, includeSite func(string) bool) {
+func (s *Service) sumTotals(ctx context.Context, out *api.Situation, w window, includeSite func(string) bool) error {
 	// dayStart and monthStart begin the last 24 hours and the last historyDays days, including the current ones.
-	hourly := newTimeSeries(w.dayStart, time.Hour, 24)
-	daily := newTimeSeries(w.monthStart, 24*time.Hour, historyDays)
-	out.Hours = hourly.list
-	out.Days = daily.list
-	out.Sites = map[string]api.SiteAlerts{}
-	for origin, hours := range s.hours {
-		if !includeSite(origin) {
-			continue
-		}
-		var site api.SiteAlerts // Day and Hour count the site's alerts of the last day and the last hour
-		for hour, n := range hours {
-			at := time.Unix(hour*secondsPerHour, 0)
-			daily.add(at, n)
-			if hourly.add(at, n) {
-				site.Day = addLevels(site.Day, n)
+	hours := newTimeSeries(w.dayStart, time.Hour, 24)
+	days := newTimeSeries(w.monthStart, 24*time.Hour, historyDays)
+	out.Hours = hours.list
+	out.Days = days.list
+	view, err := s.totals.OpenView(ctx, w.monthStart)
+	if err != nil {
+		return err
+	}
+	out.Counting = out.Counting || view.FindFirstCountedDay() > daily.DayOf(w.monthStart)
+	selection := daily.Selection{
+		From:   w.monthStart,
+		Until:  (daily.DayOf(w.now) + 1 + daysAhead).Start(),
+		Covers: func(site identity.Site) bool { return includeSite(site.String()) },
+	}
+	return view.EachTotals(ctx, selection, func(key daily.SiteDay, totals *daily.Totals) {
+		site := out.Sites[key.Site.String()]
+		midnight := key.Day.Start()
+		for _, c := range totals.ByHour {
+			var levels api.Levels
+			levels[c.Level-1] = uint64(c.Count)
+			at := midnight.Add(time.Duration(c.Hour) * time.Hour)
+			days.add(at, levels)
+			if hours.add(at, levels) {
+				site.Day = addLevels(site.Day, levels)
 			}
 		}
-		for _, m := range s.minutes {
-			site.Hour = addLevels(site.Hour, m.byOrigin[origin])
-		}
-		out.Sites[origin] = site
-	}
+		out.Sites[key.Site.String()] = site
+	})
 }
 
-// sumMinutes fills in the most frequent values of the last hour, for each aspect of an alert (kind, source, target and
-// so on). It counts only the alerts of sites for which includeSite returns true. If a minute had too many values to
-// track, it sets LowerBounds, which means that the true counts may be higher.
+// sumMinutes fills in each site's count of the last hour, and the most frequent values of each aspect of an alert
+// (kind, source, target and so on). It counts only the alerts of sites for which includeSite returns true. If a minute
+// had too many values to track, it sets LowerBounds, which means that the true counts may be higher.
 func (s *Service) sumMinutes(out *api.Situation, includeSite func(string) bool) {
 	sums := [numAspects]map[string]uint64{{}, {}, {}, {}, {}, {}}
 	for _, m := range s.minutes {
 		out.LowerBounds = out.LowerBounds || m.overflowed
+		for origin, levels := range m.byOrigin {
+			if includeSite(origin) {
+				out.Sites[origin] = api.SiteAlerts{Hour: addLevels(out.Sites[origin].Hour, levels)}
+			}
+		}
 		for aspect, values := range m.values {
 			for v, n := range values {
 				if includeSite(v.origin) {

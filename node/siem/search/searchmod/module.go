@@ -30,7 +30,15 @@ type Module struct {
 	records *recordsmod.Module
 	events  *eventsmod.Module
 
+	Hooks Hooks
+
 	concurrency search.ConcurrencyLimit
+}
+
+// Hooks holds the dependencies that are provided by modules that are created after this one.
+type Hooks struct {
+	// The node sets this to reportmod, before the module opens.
+	DailyTotals search.DailyTotals
 }
 
 // New returns the module, not yet open.
@@ -44,7 +52,8 @@ func New(
 // Spec implements module.Module.
 func (m *Module) Spec() module.Spec {
 	return module.Spec{
-		Name: "search",
+		Name:  "search",
+		Hooks: &m.Hooks,
 		Tables: []module.Table{
 			{Name: schema.TableDeferred, Kinds: deferred.Kinds(), Table: deferred.Table{}},
 			{

@@ -43,7 +43,7 @@ func (m *Module) localSearcher() *search.Site {
 	// asks the index, through its Mirror field, whether that copy is complete.
 	if m.events.Index != nil {
 		s.Mirror = m.events.Index
-		s.Rollup = m.events.Rollup
+		s.Totals = m.Hooks.DailyTotals
 	}
 	return s
 }

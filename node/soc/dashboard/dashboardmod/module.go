@@ -16,6 +16,7 @@ import (
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/dashboard"
 	"fengsui/node/soc/dispatch/dispatchmod"
+	"fengsui/node/soc/report/reportmod"
 	"fengsui/node/soc/unitalerts"
 )
 
@@ -26,6 +27,7 @@ type Module struct {
 	policy   *policymod.Module
 	records  *recordsmod.Module
 	dispatch *dispatchmod.Module
+	reports  *reportmod.Module
 
 	svc           *dashboard.Service
 	unitAlerts    *unitalerts.Index
@@ -33,8 +35,11 @@ type Module struct {
 }
 
 // New returns the module, not yet open.
-func New(tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, dispatch *dispatchmod.Module) *Module {
-	return &Module{tree: tree, policy: policy, records: records, dispatch: dispatch}
+func New(
+	tree *tree.Tree, policy *policymod.Module, records *recordsmod.Module, dispatch *dispatchmod.Module,
+	reports *reportmod.Module,
+) *Module {
+	return &Module{tree: tree, policy: policy, records: records, dispatch: dispatch, reports: reports}
 }
 
 // Spec implements module.Module.
@@ -45,7 +50,7 @@ func (m *Module) Spec() module.Spec {
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
 	lastHour := &alertfeed.Sweep{Follower: m.records.Feed.Follow("the home page", nil)}
-	m.svc = dashboard.New(lastHour.Next)
+	m.svc = dashboard.New(lastHour.Next, m.reports.DailyTotals())
 	ofUnits := m.records.Feed.Follow("the alert lists of units", func() bool { return m.unitAlerts.HasUnits() })
 	m.unitAlerts = unitalerts.New(unitalerts.Config{
 		// Different sites use the same private addresses, so only this site's own alerts can be attributed to its
