@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"net/netip"
+	"slices"
 	"time"
 )
 
@@ -26,6 +27,12 @@ const (
 	furtherStepsBit  = 4 // their number follows the flags
 )
 
+// These are the usual sizes of stored values, between two IPv4 addresses.
+const (
+	typicalAttackBytes = 22
+	typicalGroupBytes  = 40
+)
+
 // encoder writes numbers as varints. It writes each text once, and its index from then on.
 type encoder struct {
 	data  []byte
@@ -44,6 +51,14 @@ func (e *encoder) writeBytes(b []byte) {
 	e.writeNumbers(int64(len(b)))
 	e.data = append(e.data, b...)
 }
+
+func (e *encoder) writeAddress(address netip.Addr) {
+	e.writeNumbers(int64(address.BitLen() / 8))           // an unknown party has no bytes
+	e.data, _ = address.WithZone("").AppendBinary(e.data) // it never fails
+}
+
+// reserve makes space for some groups or attacks, so that a large day is not copied as it grows.
+func (e *encoder) reserve(items, bytesPerItem int) { e.data = slices.Grow(e.data, items*bytesPerItem) }
 
 func (e *encoder) writeText(text string) {
 	if index, found := e.texts[text]; found {
@@ -98,8 +113,8 @@ func (e *encoder) writeAttack(a *Attack, withDetails bool) {
 		head |= detailsBit
 	}
 	e.writeNumbers(head, a.Hits)
-	e.writeBytes(a.Attacker.AsSlice())
-	e.writeBytes(a.Victim.AsSlice())
+	e.writeAddress(a.Attacker)
+	e.writeAddress(a.Victim)
 	e.writeText(a.Kind)
 	if withDetails {
 		e.writeNumbers(a.Last.Milliseconds(), int64(a.VLAN))
@@ -118,6 +133,7 @@ func encodeGroups(base *Totals, groups []group) []byte {
 	e := newEncoder()
 	e.writeTotals(base)
 	e.writeNumbers(int64(len(groups)))
+	e.reserve(len(groups), typicalGroupBytes)
 	for i := range groups {
 		g := &groups[i]
 		e.writeAttack(&g.Attack, true)

@@ -181,6 +181,7 @@ func (t *tally) encodeAttacks(before time.Duration, isOwnSite bool) []byte {
 		}
 	}
 	e := newEncoder()
+	e.reserve(len(t.baseAttacks)+len(t.groups), typicalAttackBytes)
 	for i := range t.baseAttacks {
 		e.writeAttack(&t.baseAttacks[i], isOwnSite)
 	}
