@@ -187,6 +187,9 @@ func (r *budgetRun) measureAlerts(ctx context.Context) error {
 	}
 	r.checkCount("alert-bytes-at-county", r.meter[r.county].computeWorkBytes()/float64(sent))
 	r.checkCount("alert-bytes-at-parent", r.meter[r.parent].computeWorkBytes()/float64(sent))
+	const decodings = "fengsui_alerts_decoded_total"
+	r.checkCount("alert-decodings-at-county", r.meter[r.county].computeGrowth(decodings)/float64(sent))
+	r.checkCount("alert-decodings-at-parent", r.meter[r.parent].computeGrowth(decodings)/float64(sent))
 	return nil
 }
 

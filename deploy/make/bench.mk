@@ -138,6 +138,16 @@ budgets: $(if $(BENCH_PROGRAM),,build) $(LINK_PCAP) ## hold allocations, the idl
 	$(AS_SHIPPED) -count 1 ./deploy/budgets || status=1; \
 	exit $$status
 
+.PHONY: budgets-planted
+budgets-planted: $(LINK_PCAP) ## check that the budgets fail if each alert is decoded a second time
+	@dir=$$(mktemp -d); trap 'rm -rf $$dir' EXIT; source=$(CURDIR)/node/siem/alertfeed/window.go; \
+	sed 's/s.alerts, s.err = decode(e)/decode(e); &/' $$source >$$dir/window.go; \
+	! cmp -s $$source $$dir/window.go || { echo "the fault no longer fits $$source: plant it anew"; exit 1; }; \
+	echo "{\"Replace\": {\"$$source\": \"$$dir/window.go\"}}" >$$dir/overlay; \
+	CGO_ENABLED=0 go build -trimpath -overlay $$dir/overlay -o $$dir/fengsui .; \
+	$(GO_RUN) ./deploy/benchnode budgets -program $$dir/fengsui -pcap $(LINK_PCAP) 2>&1 | tee $$dir/output || true; \
+	grep -q 'alert-decodings-at-parent is .* above its budget' $$dir/output || { echo "the budgets have missed the second decoding"; exit 1; }
+
 .PHONY: link-pcap
 link-pcap: $(LINK_PCAP) ## .cache/link.pcap, a second BENCH_PCAP: mostly long TLS flows, few attacks
 $(LINK_PCAP): $(wildcard capture/packettest/officelink/*.go)
