@@ -6,6 +6,7 @@ package category
 import (
 	"strconv"
 	"strings"
+	"sync"
 )
 
 // Buckets holds an alert's bucket in each classification.
@@ -115,26 +116,68 @@ func newClassifier(bucketsAndSigns ...string) classifier {
 	return c
 }
 
-func (c classifier) bucket(signs []string) string {
-	first := len(c.buckets) - 1
-	for _, sign := range signs {
-		if row, ok := c.rowBySign[sign]; ok {
-			first = min(first, row)
+// rows holds a row of each classifier, in the order of the fields of Buckets.
+type rows [4]int
+
+var classifiers = [...]*classifier{&threats, &causes, &devices, &monitoringKinds}
+
+// lastRows are the rows of an alert without any known sign.
+func lastRows() (last rows) {
+	for i, c := range classifiers {
+		last[i] = len(c.buckets) - 1
+	}
+	return last
+}
+
+// rowsBySign joins the classifiers, so that a sign is looked up once.
+var rowsBySign = sync.OnceValue(func() map[string]rows {
+	joined := map[string]rows{}
+	for i, c := range classifiers {
+		for sign, row := range c.rowBySign {
+			found, exists := joined[sign]
+			if !exists {
+				found = lastRows()
+			}
+			found[i] = row
+			joined[sign] = found
 		}
 	}
-	return c.buckets[first]
+	return joined
+})
+
+// addSign moves each row up to that of a sign, if that is an earlier one.
+func (r *rows) addSign(prefix, name string) {
+	sign := append(make([]byte, 0, 128), prefix...)
+	sign = append(sign, name...)
+	if found, exists := rowsBySign()[string(sign)]; exists {
+		for i := range r {
+			r[i] = min(r[i], found[i])
+		}
+	}
 }
 
 // Of classifies an alert.
 func Of(s Signs) Buckets {
-	signs := append(make([]string, 0, 16), s.Class, "by "+s.Detector, "in "+s.Stage, ":"+strconv.Itoa(int(s.Port)))
-	signs = append(signs, "proves "+s.Threat)
+	first := lastRows()
+	first.addSign("", s.Class)
+	first.addSign("by ", s.Detector)
+	first.addSign("in ", s.Stage)
+	first.addSign(":", strconv.Itoa(int(s.Port)))
+	first.addSign("proves ", s.Threat)
 	if s.Detector == "sigma" {
-		signs = append(signs, strings.Fields(s.Class)...)
+		for word := range strings.FieldsSeq(s.Class) {
+			first.addSign("", word)
+		}
 	}
 	for technique := range strings.FieldsSeq(s.Techniques) {
 		parent, _, _ := strings.Cut(technique, ".")
-		signs = append(signs, technique, parent)
+		first.addSign("", technique)
+		first.addSign("", parent)
 	}
-	return Buckets{threats.bucket(signs), causes.bucket(signs), devices.bucket(signs), monitoringKinds.bucket(signs)}
+	return Buckets{
+		Threat: threats.buckets[first[0]],
+		Cause:  causes.buckets[first[1]],
+		Device: devices.buckets[first[2]],
+		Watch:  monitoringKinds.buckets[first[3]],
+	}
 }

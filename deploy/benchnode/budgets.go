@@ -131,7 +131,7 @@ func (r *budgetRun) measureAll(ctx context.Context) error {
 }
 
 func (r *budgetRun) checkCount(name string, count float64) {
-	fmt.Printf("%-28s %12.0f\n", name, count)
+	fmt.Printf("%-28s %14.2f\n", name, count)
 	r.violations = append(r.violations, budgets.Check(name, count))
 }
 

@@ -209,21 +209,37 @@ func (r *recentGroups) evict() {
 // rankFairly returns the groups in the order in which they are kept. Each county keeps its most severe and newest
 // groups, and the counties with the most groups lose first, so that one county's flood cannot hide another's alerts.
 func rankFairly(groups []*Group) []*Group {
-	// A lower Level is more severe.
-	slices.SortFunc(groups, func(a, b *Group) int {
-		return cmp.Or(cmp.Compare(a.Level, b.Level), b.Last.Compare(a.Last))
-	})
-	var ranks [][]*Group // ranks[n] holds the nth most important group of each county
-	counts := map[identity.Site]int{}
-	for _, g := range groups {
-		n := counts[County(g.Origin)]
-		counts[County(g.Origin)]++
-		if n == len(ranks) {
-			ranks = append(ranks, nil)
-		}
-		ranks[n] = append(ranks[n], g)
+	// Sorting the keys is several times faster than following the pointers. A lower Level is more severe.
+	type sortable struct {
+		level int
+		last  int64
+		group *Group
 	}
-	return slices.Concat(ranks...)
+	sorted := make([]sortable, len(groups))
+	for i, g := range groups {
+		sorted[i] = sortable{g.Level, g.Last.UnixNano(), g}
+	}
+	slices.SortFunc(sorted, func(a, b sortable) int {
+		return cmp.Or(cmp.Compare(a.level, b.level), cmp.Compare(b.last, a.last))
+	})
+	// A group's rank is its place within its county. Each rank takes one range of the result.
+	ranks := make([]int, len(sorted))
+	nextOfRank := make([]int, len(sorted)+1)
+	counts := map[identity.Site]int{}
+	for i, s := range sorted {
+		county := County(s.group.Origin)
+		ranks[i] = counts[county]
+		counts[county]++
+		nextOfRank[ranks[i]+1]++
+	}
+	for rank := range len(sorted) {
+		nextOfRank[rank+1] += nextOfRank[rank]
+	}
+	for i, s := range sorted {
+		groups[nextOfRank[ranks[i]]] = s.group
+		nextOfRank[ranks[i]]++
+	}
+	return groups
 }
 
 // CacheStats returns the number of groups in memory and the number evicted.
