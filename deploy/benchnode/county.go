@@ -21,9 +21,17 @@ const (
 	countyMemoryBytes = 1_000_000_000
 	countyPacketRate  = 20_000
 	countyLineRate    = 2_000
+
+	// addressPeriod is the time after which the same hosts talk again. It is longer than any flow's timeout. With new
+	// hosts in every pass, the load would not be steady: the inventory would grow until it reached limits.machines.
+	addressPeriod = 11 * time.Minute
+
+	// A run of at least minJudgedLength fails if the node's own process grows faster than this in the second half.
+	maxGrowthMBPerMinute = 1
+	minJudgedLength      = time.Hour
 )
 
-// county runs a node under a limit on memory, and fails if it loses anything.
+// county runs a node under a limit on memory, and fails if it loses anything or keeps growing.
 func (b *bench) county(ctx context.Context) error {
 	packetSender, err := newSender(b.pcap)
 	if err != nil {
@@ -54,19 +62,54 @@ func (b *bench) county(ctx context.Context) error {
 	}
 	seconds := int(b.countyLength.Seconds())
 	group, sending := errgroup.WithContext(ctx)
-	group.Go(func() error {
-		_, err := packetSender.send(sending, soakOut, seconds*countyPacketRate, countyPacketRate)
+	group.Go(func() error { return sendFromSameHosts(sending, packetSender, seconds*countyPacketRate) })
+	group.Go(func() error { return sendLinesEverySecond(sending, seconds) })
+	var samples []sample
+	group.Go(func() (err error) {
+		samples, err = n.watchMemory(sending, seconds)
 		return err
 	})
-	group.Go(func() error { return sendLinesEverySecond(sending, seconds) })
-	group.Go(func() error { return n.watchMemory(sending, seconds) })
 	if err := group.Wait(); err != nil {
 		return err
 	}
+	growthErr := checkSecondHalf(samples)
 	if err := n.checkPacketCounts(ctx, uint64(seconds*countyPacketRate)); err != nil {
-		return err
+		return errors.Join(growthErr, err)
 	}
-	return n.checkNothingLost(ctx, uint64(seconds*countyLineRate))
+	return errors.Join(growthErr, n.checkNothingLost(ctx, uint64(seconds*countyLineRate)))
+}
+
+// sendFromSameHosts sends whole passes with new addresses for addressPeriod, and then begins again.
+func sendFromSameHosts(ctx context.Context, s *sender, packets int) error {
+	passes := int(addressPeriod.Seconds())*countyPacketRate/len(s.frames) + 1
+	for packets > 0 {
+		s.rewind()
+		sent, err := s.send(ctx, soakOut, min(packets, passes*len(s.frames)), countyPacketRate)
+		if err != nil {
+			return err
+		}
+		packets -= sent.count
+	}
+	return nil
+}
+
+// checkSecondHalf prints how fast memory grows from the third quarter to the last. There is a sample for each second.
+func checkSecondHalf(samples []sample) error {
+	if len(samples) < 4 {
+		return nil
+	}
+	length := time.Duration(len(samples)) * time.Second
+	computeGrowth := func(name string) float64 {
+		medians := quarterMedians(samples, name)
+		return float64(medians[3]-medians[2]) / 1e6 / (length / 4).Minutes()
+	}
+	growth := computeGrowth(nodeMemory)
+	fmt.Printf("In the second half, the node grows by %.1f MB a minute, and its children by %.1f.\n",
+		growth, computeGrowth(childMemory))
+	if length >= minJudgedLength && growth > maxGrowthMBPerMinute {
+		return errors.New("the node's memory grows in the second half")
+	}
+	return nil
 }
 
 func sendLinesEverySecond(ctx context.Context, seconds int) error {
@@ -86,23 +129,24 @@ func sendLinesEverySecond(ctx context.Context, seconds int) error {
 }
 
 // watchMemory prints the peak of the memory that the kernel cannot take back. It fails if the node ends.
-func (n *node) watchMemory(ctx context.Context, seconds int) error {
+func (n *node) watchMemory(ctx context.Context, seconds int) (samples []sample, err error) {
 	var peak int64
 	for second := 1; second <= seconds && task.Sleep(ctx, time.Second); second++ {
 		select {
 		case <-n.ended:
-			return n.failure(fmt.Errorf("the node has ended after %d s", second))
+			return nil, n.failure(fmt.Errorf("the node has ended after %d s", second))
 		default:
 		}
 		own, children := processMemory(strconv.Itoa(n.cmd.Process.Pid))
 		peak = max(peak, own+children)
+		samples = append(samples, sample{nodeMemory: own, childMemory: children})
 		if second%60 == 0 {
 			progress("county, %d min: node %d MiB, children %d MiB", second/60, own/mib, children/mib)
 		}
 	}
 	fmt.Printf("\nA limit of %d MB, %d packets and %d lines a second for %d s. Private memory peaks at %d MB.\n",
 		countyMemoryBytes/1_000_000, countyPacketRate, countyLineRate, seconds, peak/1_000_000)
-	return nil
+	return samples, nil
 }
 
 // checkNothingLost checks that the node has inspected every packet, and that a search finds every event and line.
