@@ -8,35 +8,55 @@ import (
 
 	"fengsui/federation/task"
 	"fengsui/node/api"
+	"fengsui/node/config"
 	"fengsui/node/infra/gctune"
 	"fengsui/node/infra/limits"
 	"fengsui/node/infra/resident"
 	"fengsui/node/infra/resources"
 )
 
+// Every collection scans all signatures, so a busy node may keep more garbage the more signatures it has.
+const (
+	minBusyGarbageBytes      = 64 << 20
+	garbageBytesPerSignature = 32 << 10
+)
+
+// maySetGCPace is false if the operator has set a memory limit or GOGC.
+func maySetGCPace(cfg *config.Config) bool {
+	return cfg.Governor.Memory == 0 && os.Getenv("GOGC") == ""
+}
+
+// installStartupGCPace packs the built-in rules densely, which saves a fifth of an idle node's memory. Larger rule sets
+// are compiled at Go's usual pace, because they delay the first packet.
+func installStartupGCPace() {
+	usual := gctune.Pace{Percent: 100}
+	gctune.Adaptive{Quiet: usual, Busy: usual, DenseBelowBytes: 32 << 20}.Install()
+}
+
 // tuneMemory sets the pace of the garbage collector. It then releases the memory that was needed only during startup,
-// which includes the first election and the replay of the log.
+// which includes the first election and the replay of the log, and later that of each flood.
 func (n *Node) tuneMemory(ctx context.Context) error {
-	// Leave the garbage collector alone if the operator has set a memory limit or GOGC.
-	if n.Config.Governor.Memory == 0 && os.Getenv("GOGC") == "" {
-		n.installGCPace.Do(n.chooseGCPace().Install)
+	if maySetGCPace(n.Config) {
+		n.chooseGCPace().Install()
 	}
 	shrink := resident.RunInBackground(resident.Shrink)
 	if task.Sleep(ctx, 5*time.Second) {
 		shrink()
 	}
-	<-ctx.Done()
+	resident.ReleaseWhenQuiet(ctx)
 	return nil
 }
 
-// chooseGCPace lets garbage accumulate up to 60% of the live heap. A busy node may keep more, because every collection
-// scans all rules and flows. Half of the machine is left to the event store, the capture rings and the kernel.
+// chooseGCPace lets garbage accumulate up to 60% of the live heap. A busy node may keep more.
 func (n *Node) chooseGCPace() gctune.Adaptive {
-	memory := uint64(n.Limits.Machine().Memory)
+	machine := n.Limits.Machine()
 	pace := gctune.Adaptive{
-		Quiet:        gctune.Pace{Percent: 60},
-		Busy:         gctune.Pace{Percent: 60, Bytes: resources.GarbageAllowance(memory)},
-		MaxHeapBytes: memory / 2,
+		Quiet: gctune.Pace{Percent: 60},
+		Busy:  gctune.Pace{Percent: 60, Bytes: resources.GarbageAllowance(uint64(machine.Memory))},
+		UsefulBytes: func() uint64 {
+			return minBusyGarbageBytes + uint64(n.detection.Rules.CountSignatures())*garbageBytesPerSignature
+		},
+		MaxHeapBytes: uint64(machine.NodeBytes()),
 	}
 	if n.events.Journal != nil {
 		pace.CountEvents = n.events.Journal.Next

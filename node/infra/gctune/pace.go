@@ -5,6 +5,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"runtime/metrics"
+	"sync"
 	"time"
 )
 
@@ -21,14 +22,21 @@ type Adaptive struct {
 	// CountEvents, if set, returns the number of events so far. Only allocations for events then count, so that a burst
 	// of other work, such as compiling rules, does not grow the heap.
 	CountEvents func() uint64
-	// MaxHeapBytes, if set, lowers the percentage as the heap approaches it, down to minPercent. Unlike Go's memory
-	// limit, it never makes the collector run all the time.
+	// UsefulBytes, if set, lowers Busy.Bytes to what the process gains from at present. It must not block.
+	UsefulBytes func() uint64
+	// MaxHeapBytes, if set, is the memory that the process should stay in. The percentage falls as the heap approaches
+	// it, down to minPercent, and free pages beyond it are given back at once. Unlike a fixed memory limit, it never
+	// makes the collector run all the time.
 	MaxHeapBytes uint64
+	// DenseBelowBytes, if set, lowers the percentage to densePercent while the live heap is smaller. It is for a phase
+	// that builds lasting data. Go never moves that, so each page that it shares with garbage stays in use for good.
+	DenseBelowBytes uint64
 }
 
 const (
 	maxBytesPerEvent = 16 << 10 // of allocations; a transaction takes about a third of that
 	minPercent       = 20
+	densePercent     = 30
 )
 
 // targetInterval is the time between collections that Adaptive aims for.
@@ -36,27 +44,74 @@ const targetInterval = 15 * time.Second
 
 // gcSentinel is an unreferenced object whose finalizer runs after the next collection.
 type gcSentinel struct {
-	pace      Adaptive
-	began     time.Time
-	allocated uint64 // total bytes that the process had allocated at began
-	events    uint64 // the result of CountEvents at began
+	pace       Adaptive
+	generation int // of its pace
+	began      time.Time
+	allocated  uint64 // total bytes that the process had allocated at began
+	events     uint64 // the result of CountEvents at began
+}
+
+// current counts the installed paces, so that the sentinels of a replaced one stop.
+var current struct {
+	sync.Mutex
+	generation int
+	fixedLimit int64 // the memory limit that the operator has set, or else the largest number
 }
 
 // Install applies p to the process's garbage collector from now on.
 func (p Pace) Install() { Adaptive{Quiet: p, Busy: p}.Install() }
 
 // Install applies a to the process's garbage collector from now on.
-func (a Adaptive) Install() { (&gcSentinel{pace: a}).afterCollection() }
+func (a Adaptive) Install() {
+	current.Lock()
+	if current.generation == 0 {
+		current.fixedLimit = debug.SetMemoryLimit(-1)
+	}
+	current.generation++
+	first := &gcSentinel{pace: a, generation: current.generation}
+	current.Unlock()
+	first.afterCollection()
+}
 
 // afterCollection sets the GC percentage for the next collection, and creates the next sentinel.
 func (s *gcSentinel) afterCollection() {
+	current.Lock()
+	defer current.Unlock()
+	if s.generation != current.generation {
+		return
+	}
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/scan/globals:bytes"}}
 	metrics.Read(heap)
 	liveBytes, totalAllocated := heap[0].Value.Uint64(), heap[1].Value.Uint64()
 	next, cycleAllocated := s.beginCycle(totalAllocated)
 	percent := s.pace.percent(liveBytes, cycleAllocated, next.began.Sub(s.began))
 	debug.SetGCPercent(discountGlobals(percent, liveBytes, heap[2].Value.Uint64()))
+	if s.pace.MaxHeapBytes > 0 {
+		debug.SetMemoryLimit(min(s.pace.chooseMemoryLimit(liveBytes, readOverheadBytes()), current.fixedLimit))
+	}
 	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
+}
+
+// chooseMemoryLimit returns MaxHeapBytes, unless that leaves the live heap less than half as much again.
+func (a Adaptive) chooseMemoryLimit(live, overhead uint64) int64 {
+	return int64(min(max(a.MaxHeapBytes, live+live/2+overhead), math.MaxInt64))
+}
+
+// readOverheadBytes returns the memory of stacks and of the runtime's own tables, which Go's memory limit includes.
+func readOverheadBytes() uint64 {
+	classes := []metrics.Sample{
+		{Name: "/memory/classes/total:bytes"},
+		{Name: "/memory/classes/heap/objects:bytes"},
+		{Name: "/memory/classes/heap/unused:bytes"},
+		{Name: "/memory/classes/heap/free:bytes"},
+		{Name: "/memory/classes/heap/released:bytes"},
+	}
+	metrics.Read(classes)
+	overhead := classes[0].Value.Uint64()
+	for _, heap := range classes[1:] {
+		overhead -= heap.Value.Uint64()
+	}
+	return overhead
 }
 
 // discountGlobals lowers a percentage of the live heap, because Go applies it to the global variables too. The tables
@@ -68,7 +123,7 @@ func discountGlobals(percent int, live, globals uint64) int {
 
 // beginCycle returns the sentinel of the next cycle, and the allocations of this cycle that count.
 func (s *gcSentinel) beginCycle(totalAllocated uint64) (next *gcSentinel, cycleAllocated uint64) {
-	next = &gcSentinel{pace: s.pace, began: time.Now(), allocated: totalAllocated}
+	next = &gcSentinel{pace: s.pace, generation: s.generation, began: time.Now(), allocated: totalAllocated}
 	cycleAllocated = next.allocated - s.allocated
 	if s.pace.CountEvents != nil {
 		next.events = s.pace.CountEvents()
@@ -89,10 +144,18 @@ func (p Pace) percent(live uint64) int {
 func (a Adaptive) percent(live, allocated uint64, took time.Duration) int {
 	// Scale the cycle's allocations to the bytes that the process would allocate in targetInterval.
 	wanted := Pace{Bytes: uint64(float64(allocated) * float64(targetInterval) / float64(max(took, time.Millisecond)))}
-	percent := min(max(wanted.percent(live), a.Quiet.percent(live)), a.Busy.percent(live))
+	if live < a.DenseBelowBytes {
+		return densePercent
+	}
+	busy := a.Busy
+	if a.UsefulBytes != nil {
+		busy.Bytes = min(busy.Bytes, a.UsefulBytes())
+	}
+	percent := min(max(wanted.percent(live), a.Quiet.percent(live)), busy.percent(live))
 	if a.MaxHeapBytes == 0 {
 		return percent
 	}
-	available := Pace{Percent: minPercent, Bytes: a.MaxHeapBytes - min(live, a.MaxHeapBytes)}
+	// The second bound prevents an overflow when there is no real maximum.
+	available := Pace{Percent: minPercent, Bytes: min(a.MaxHeapBytes-min(live, a.MaxHeapBytes), 1<<40)}
 	return min(percent, available.percent(live))
 }

@@ -1,6 +1,7 @@
 package gctune
 
 import (
+	"runtime/debug"
 	"testing"
 	"time"
 )
@@ -57,5 +58,41 @@ func TestOnlyAllocationsForEventsRaiseThePace(t *testing.T) {
 func TestGlobalsDoNotRaiseTheHeapGoal(t *testing.T) {
 	if got := discountGlobals(3200, 4<<20, 6<<20); got != 1280 {
 		t.Errorf("got %d %% of 10 MiB, want 1280 %%, which is 128 MiB", got)
+	}
+}
+
+func TestABusyProcessKeepsOnlyUsefulGarbage(t *testing.T) {
+	for useful, want := range map[uint64]int{10 << 20: 60, 200 << 20: 200, 8 << 30: 800} {
+		a := Adaptive{Busy: Pace{Percent: 60, Bytes: 800 << 20}, UsefulBytes: func() uint64 { return useful }}
+		if got := a.percent(100<<20, 1<<30, time.Second); got != want {
+			t.Errorf("%d MiB are useful: %d %%, want %d", useful>>20, got, want)
+		}
+	}
+}
+
+func TestTheMemoryLimitGivesWayToTheLiveHeap(t *testing.T) {
+	a := Adaptive{MaxHeapBytes: 500 << 20}
+	for liveMiB, wantMiB := range map[uint64]int64{0: 500, 300: 500, 400: 620, 1000: 1520} {
+		if got := a.chooseMemoryLimit(liveMiB<<20, 20<<20) >> 20; got != wantMiB {
+			t.Errorf("%d MiB live: a limit of %d MiB, want %d", liveMiB, got, wantMiB)
+		}
+	}
+}
+
+func TestOnlyASmallHeapIsKeptDense(t *testing.T) {
+	a := Adaptive{Quiet: Pace{Percent: 100}, Busy: Pace{Percent: 100}, DenseBelowBytes: 32 << 20}
+	for live, want := range map[uint64]int{10 << 20: densePercent, 40 << 20: 100} {
+		if got := a.percent(live, 1<<30, time.Second); got != want {
+			t.Errorf("%d MiB live: %d %%, want %d", live>>20, got, want)
+		}
+	}
+}
+
+func TestAReplacedPaceNoLongerApplies(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(123))
+	replaced := gcSentinel{pace: Adaptive{DenseBelowBytes: 1 << 40}, generation: current.generation - 1}
+	replaced.afterCollection()
+	if got := debug.SetGCPercent(123); got != 123 {
+		t.Errorf("the percentage is %d, want it unchanged at 123", got)
 	}
 }

@@ -18,10 +18,20 @@ const (
 	VolumeFloorDivisor = 16      // stores keep at least a sixteenth of it
 	storedFloorDivisor = 4       // stored tables keep at least a quarter
 
+	// The other tables shrink first, because a lower default deletes stored items.
+	roundsSparingStored = 4
+
 	baseBytes = 256 << 20 // for the program, its rules and the event store
 	mib       = 1 << 20
 	gib       = 1 << 30
 )
+
+// NodeBytes returns the memory for the node's own process, or 0 if the machine's memory is unknown.
+func (m Machine) NodeBytes() int64 { return m.Memory / 2 }
+
+// EngineBytes returns the memory for all engines of the event store together, or 0 if the machine's memory is unknown.
+// The last quarter is left to the program's pages, the capture rings and the kernel.
+func (m Machine) EngineBytes() int64 { return m.Memory / 4 }
 
 // Budget returns the memory that all tables may take together, or 0 if the machine's memory is unknown. A third is left
 // for garbage, queues and the capture rings.
@@ -47,8 +57,8 @@ func (m Machine) Defaults() (values Values) {
 	intel := settable[IntelMemory]
 	available := m.Budget() - m.TrafficBytes()
 	values[IntelMemory] = intel.Min
-	for values.SumMemory() > available {
-		if !values.shrink() {
+	for round := 0; values.SumMemory() > available; round++ {
+		if !values.shrink(round < roundsSparingStored) {
 			break
 		}
 	}
@@ -57,7 +67,7 @@ func (m Machine) Defaults() (values Values) {
 	return values
 }
 
-// SumMemory returns the estimated memory of all tables when they are full.
+// SumMemory returns the memory of all tables when they are full.
 func (v *Values) SumMemory() (bytes int64) {
 	for id, l := range settable {
 		bytes += v[id] * l.ItemBytes
@@ -66,10 +76,11 @@ func (v *Values) SumMemory() (bytes int64) {
 }
 
 // shrink takes a sixteenth from each table that depends on memory, and reports whether any had something to give.
-func (v *Values) shrink() bool {
+func (v *Values) shrink(spareStored bool) bool {
 	before := *v
 	for id, l := range settable {
-		if l.ItemBytes > 0 && !l.FixedDefault {
+		isSpared := l.FixedDefault || spareStored && l.Stored
+		if l.ItemBytes > 0 && !isSpared {
 			v[id] = max(v[id]-v[id]/16, l.Min)
 		}
 	}

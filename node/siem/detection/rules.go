@@ -61,7 +61,9 @@ type Rules struct {
 	webReportedEarly uint64 // attacks that earlier detectors reported without waiting for the response
 
 	helperSignatures, helperSigmaRules int // see CountHelpers
-	webRules                           atomic.Int64
+
+	signatureCount atomic.Int64
+	webRules       atomic.Int64
 
 	alertObserver atomic.Pointer[func(*alert.Alert)]
 
@@ -277,6 +279,7 @@ func (r *Rules) installSignatures(set *signature.Set) int {
 	r.Mu.Lock()
 	defer r.Mu.Unlock()
 	r.Rules = set
+	r.signatureCount.Store(int64(set.Len()))
 	r.helperSignatures = 0
 	set.Rules(func(m *signature.Meta) {
 		if m.NoAlert && m.File == catalog.Source {
@@ -286,6 +289,9 @@ func (r *Rules) installSignatures(set *signature.Set) int {
 	r.swapLocked()
 	return set.Len()
 }
+
+// CountSignatures returns the number of signatures in force, without waiting for a lock.
+func (r *Rules) CountSignatures() int { return int(r.signatureCount.Load()) }
 
 // SigmaRules returns the policy builder for Sigma rules.
 func (r *Rules) SigmaRules() policy.Builder { return sigmaBuilder{r} }

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"fengsui/capture/event"
+	"fengsui/node/infra/limits"
 )
 
 func TestCachesFitTheMachine(t *testing.T) {
@@ -18,5 +19,20 @@ func TestCachesFitTheMachine(t *testing.T) {
 		if got := alerts.cacheBytes(machineMiB<<20) >> 20; got != wantMiB {
 			t.Errorf("a machine of %d MiB: %d MiB of caches for alerts, want %d", machineMiB, got, wantMiB)
 		}
+	}
+}
+
+func TestANodeAndItsEnginesLeaveAQuarterOfTheMachine(t *testing.T) {
+	for memory := int64(limits.MinMemory); memory < 1<<42; memory += memory / 10 {
+		total := limits.Machine{Memory: memory}.NodeBytes()
+		for _, class := range defaultClasses() {
+			total += class.heapBytes(uint64(memory))
+		}
+		if want := memory * 3 / 4; total > want {
+			t.Errorf("a machine of %d MiB: they may take %d MiB, want at most %d", memory>>20, total>>20, want>>20)
+		}
+	}
+	if got := defaultClasses()[event.ClassTraffic].heapBytes(0) >> 20; got != 768 {
+		t.Errorf("an unknown machine: %d MiB for the engine of events, want 768", got)
 	}
 }

@@ -178,13 +178,13 @@ func (p *process) runOnce(ctx context.Context) error {
 	if err := p.prepareDir(); err != nil {
 		return err
 	}
-	cacheBytes := p.class.cacheBytes(cmp.Or(p.cfg.MemoryBytes, resources.MachineMemory()))
+	machineMemory := cmp.Or(p.cfg.MemoryBytes, resources.MachineMemory())
 	args := append(slices.Clone(p.cfg.Command[1:]), filepath.Join(p.dir, socketName),
 		"-storageDataPath=data",
 		// engineRetention is the longest retention that the engine accepts, because runExpiry deletes old data instead.
 		"-retentionPeriod="+engineRetention,
 		"-futureRetention="+engineRetention,
-		"-memory.allowedBytes="+strconv.FormatInt(cacheBytes, 10),
+		"-memory.allowedBytes="+strconv.FormatInt(p.class.cacheBytes(machineMemory), 10),
 		"-inmemoryDataFlushInterval="+p.diskFlushInterval.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),
 		"-defaultMsgValue=-", // the text that the engine stores as the message of a row that has none
@@ -192,8 +192,7 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-loggerFormat=json",
 	)
 	cmd := exec.Command(p.cfg.Command[0], append(args, p.flags...)...)
-	memoryLimit := cacheBytes * 3 / 2 // the memory allowed for caches, plus 50%
-	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(memoryLimit, 10))
+	cmd.Env = append(os.Environ(), "GOMEMLIMIT="+strconv.FormatInt(p.class.heapBytes(machineMemory), 10))
 	stdin, err := cmd.StdinPipe()
 	if err != nil {
 		return fmt.Errorf("make a pipe to the engine: %w", err)

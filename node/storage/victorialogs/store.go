@@ -11,6 +11,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/federation/task"
 	"fengsui/node/infra/clockguard"
+	"fengsui/node/infra/limits"
 	"fengsui/node/storage/victorialogs/cluster"
 )
 
@@ -63,6 +64,20 @@ func (c classConfig) cacheBytes(machineMemory uint64) int64 {
 	return max(c.memory*int64(machineMemory)/fullCacheMemory, minCacheBytes)
 }
 
+// heapBytes returns the memory that the class's engine should stay in: that for its caches, and half as much again. If
+// the engines would together exceed their share of the machine, they divide it by their caches.
+func (c classConfig) heapBytes(machineMemory uint64) int64 {
+	var allCaches int64
+	for _, class := range defaultClasses() {
+		allCaches += class.cacheBytes(machineMemory)
+	}
+	allHeaps := allCaches * 3 / 2
+	if machineMemory > 0 {
+		allHeaps = min(allHeaps, limits.Machine{Memory: int64(machineMemory)}.EngineBytes())
+	}
+	return allHeaps * c.cacheBytes(machineMemory) / allCaches
+}
+
 // defaultClasses returns the default settings, indexed by event.Class.
 func defaultClasses() [numClasses]classConfig {
 	return [numClasses]classConfig{
@@ -76,7 +91,7 @@ func defaultClasses() [numClasses]classConfig {
 type Config struct {
 	Node string // this node's name, as site/node; it is stored in every row, as a column and as a stream tag
 	Dir  string // directory of the storages; embedded engine only
-	// MemoryBytes is the memory by which the engines' caches are sized; 0 = the machine's.
+	// MemoryBytes is the memory by which the engines are sized; 0 = the machine's.
 	MemoryBytes uint64
 	// Command is the command line that runs this program as an engine (see Store). The socket and flags are appended.
 	Command   []string

@@ -6,12 +6,14 @@ import (
 	"flag"
 	"fmt"
 	"io"
+	"math"
 	"net"
 	"net/http"
 	"net/http/pprof"
 	"os"
 	"path/filepath"
 	"runtime"
+	"runtime/debug"
 	"syscall"
 	"time"
 
@@ -41,11 +43,7 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		return fmt.Errorf("read the engine's settings: %w", err)
 	}
 	logger.Init()
-	// The engine's heap is small and it allocates much for each row, so it would collect several times a second.
-	gctune.Adaptive{
-		Quiet: gctune.Pace{Percent: 100},
-		Busy:  gctune.Pace{Percent: 100, Bytes: 128 << 20},
-	}.Install()
+	installGCPace()
 	listener, err := listen(args[0])
 	if err != nil {
 		return err
@@ -73,15 +71,17 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		return fmt.Errorf("notify the parent process: %w", err)
 	}
 	resident.Shrink()
-	stdinClosed := make(chan struct{})
+	stdinOpen, endInput := context.WithCancel(context.Background())
+	defer endInput()
 	go func() {
 		_, _ = io.Copy(io.Discard, stdin) // a read error counts as the end of input
-		close(stdinClosed)
+		endInput()
 	}()
+	go resident.ReleaseWhenQuiet(stdinOpen)
 	select {
 	case err := <-serveErr:
 		return fmt.Errorf("serve %s: %w", args[0], err)
-	case <-stdinClosed:
+	case <-stdinOpen.Done():
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), shutdownTimeout)
 	defer cancel()
@@ -89,6 +89,18 @@ func Serve(args []string, stdin io.Reader, stdout io.Writer) error {
 		_ = server.Close()
 	}
 	return nil
+}
+
+// installGCPace keeps the engine within its share of the machine, which the node passes as GOMEMLIMIT. That fixed limit
+// is lifted, because a search that needs more would make the collector run all the time.
+func installGCPace() {
+	share := debug.SetMemoryLimit(math.MaxInt64)
+	// The engine's heap is small and it allocates much for each row, so it would collect several times a second.
+	gctune.Adaptive{
+		Quiet:        gctune.Pace{Percent: 60},
+		Busy:         gctune.Pace{Percent: 60, Bytes: 32 << 20},
+		MaxHeapBytes: uint64(share),
+	}.Install()
 }
 
 // listen opens the socket, replacing any that a dead engine left. A socket path is limited to 107 bytes, so listen
