@@ -399,13 +399,7 @@ func HandleUpload[I, O any](r *Router, tag string, o Operation, f func(context.C
 	described.RequestBody = &huma.RequestBody{
 		Content: map[string]*huma.MediaType{binaryType: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}},
 	}
-	huma.Register(r.Huma, described, func(ctx context.Context, in *I) (*Response[O], error) {
-		v, err := f(ctx, in)
-		if err != nil {
-			return nil, r.Problem(ctx, o.ID, err)
-		}
-		return &Response[O]{v}, nil
-	})
+	registerOperation(r, described, f)
 }
 
 // A wall display gets no input, so a person's session would lock there. It has a token instead, which can call only the

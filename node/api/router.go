@@ -8,6 +8,7 @@ import (
 	"log/slog"
 	"net/http"
 	"reflect"
+	"strconv"
 	"strings"
 	"sync"
 
@@ -39,15 +40,25 @@ type Router struct {
 	AdmitPlatform func(ctx huma.Context, next func(huma.Context))
 
 	idempotencyCache attemptCache
+	// describesResponses is set only for the OpenAPI document. Serving does not need the schemas of responses, which
+	// would be a fifth of an idle node's heap.
+	describesResponses bool
 }
 
 // Document returns the OpenAPI 3.1 document, as JSON.
 func Document(routes ...func(*Router)) ([]byte, error) {
-	return newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler), routes).Huma.OpenAPI().MarshalJSON()
+	return describeRoutes(routes).MarshalJSON()
 }
 
-// newRouter creates a router with its own routes and those of the modules.
-func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*Router)) *Router {
+func describeRoutes(routes []func(*Router)) *huma.OpenAPI {
+	router := newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler))
+	router.describesResponses = true
+	router.addRoutes(routes)
+	return router.Huma.OpenAPI()
+}
+
+// newRouter creates a router with its middleware, but without routes.
+func newRouter(mux *http.ServeMux, core Core, log *slog.Logger) *Router {
 	enableStrictCasing() // the field names in a request must have the same case as in the schema
 	router := &Router{
 		Huma:             humago.New(mux, humaConfig()),
@@ -61,11 +72,16 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 	router.Huma.UseMiddleware(router.auditCalls, router.authorize, router.requireRecentAuth, requireWellFormed,
 		router.normalizeFields, router.checkFields,
 		router.recheckRights, etag, router.idempotent, router.limitDuration, router.requireApproval)
+	return router
+}
+
+// addRoutes adds the router's own routes and those of the modules.
+func (ro *Router) addRoutes(routes []func(*Router)) {
 	for _, addRoutes := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
 		routes...) {
-		addRoutes(router)
+		addRoutes(ro)
 	}
-	doc := router.Huma.OpenAPI()
+	doc := ro.Huma.OpenAPI()
 	schemas := doc.Components.Schemas
 	// Errors use this package's format, so replace huma's error schemas.
 	*schemas.Map()["ErrorModel"] = *huma.SchemaFromType(schemas, reflect.TypeFor[problemDocument]())
@@ -90,7 +106,6 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger, routes []func(*R
 			}
 		}
 	}
-	return router
 }
 
 // makeArraysNonNullable marks every array in a schema as never null, so that clients need to check only for an empty
@@ -113,9 +128,10 @@ func makeArraysNonNullable(s *huma.Schema) {
 // a request without one is refused.
 func Handler(core Core, log *slog.Logger, routes ...func(*Router)) http.Handler {
 	mux := http.NewServeMux()
-	router := newRouter(mux, core, log, routes)
+	router := newRouter(mux, core, log)
+	router.addRoutes(routes)
 	mux.Handle("GET "+RouteMetrics, router.metricsHandler())
-	mux.Handle("GET "+RouteOpenAPI, router.documentHandler())
+	mux.Handle("GET "+RouteOpenAPI, router.documentHandler(routes))
 	// No route matched. Try the other methods to distinguish a wrong method from an unknown path.
 	mux.HandleFunc("/", func(w http.ResponseWriter, r *http.Request) {
 		for _, method := range []string{"GET", "POST", "PUT", "PATCH", "DELETE"} {
@@ -264,14 +280,32 @@ type Body[T any] struct{ Body T }
 func Handle[I, O any, D Declaration[I, O]](
 	r *Router, tag string, declared D, f func(ctx context.Context, in *I) (O, error),
 ) {
-	o := Operation(declared)
-	huma.Register(r.Huma, o.Describe(tag), func(ctx context.Context, in *I) (*Response[O], error) {
+	registerOperation(r, Operation(declared).Describe(tag), f)
+}
+
+// registerOperation hides the type of the response from huma, which would otherwise always build its schema.
+func registerOperation[I, O any](r *Router, described huma.Operation, f func(context.Context, *I) (O, error)) {
+	if r.describesResponses {
+		r.describeResponse(&described, reflect.TypeFor[Response[O]]())
+	} else {
+		described.Errors = nil // only the document lists them
+	}
+	id := described.OperationID
+	huma.Register(r.Huma, described, func(ctx context.Context, in *I) (*Response[any], error) {
 		v, err := f(ctx, in)
 		if err != nil {
-			return nil, r.Problem(ctx, o.ID, err)
+			return nil, r.Problem(ctx, id, err)
 		}
-		return &Response[O]{v}, nil
+		return &Response[any]{v}, nil
 	})
+}
+
+// describeResponse adds the schema of a [Response] to an operation, under the name that huma would give it.
+func (ro *Router) describeResponse(o *huma.Operation, response reflect.Type) {
+	body := response.Field(0)
+	schema := huma.SchemaFromField(ro.Huma.OpenAPI().Components.Schemas, body, response.Name()+body.Name)
+	status := strconv.Itoa(cmp.Or(o.DefaultStatus, http.StatusOK))
+	o.Responses = map[string]*huma.Response{status: {Content: map[string]*huma.MediaType{jsonType: {Schema: schema}}}}
 }
 
 // Problem converts any error into a Problem that the caller can act on. The second argument of Problemf is a hint about
@@ -357,8 +391,8 @@ func (ro *Router) metricsHandler() http.Handler {
 	})
 }
 
-func (ro *Router) documentHandler() http.Handler {
-	marshalDocument := sync.OnceValues(ro.Huma.OpenAPI().MarshalJSON)
+func (ro *Router) documentHandler(routes []func(*Router)) http.Handler {
+	marshalDocument := sync.OnceValues(func() ([]byte, error) { return Document(routes...) })
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Any logged-in user may read the document. Refusal returns the matching problem, and accepts a nil caller.
 		if caller := CallerOf(r.Context()); caller == nil || caller.Anonymous {

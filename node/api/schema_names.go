@@ -2,8 +2,6 @@ package api
 
 import (
 	_ "embed"
-	"log/slog"
-	"net/http"
 	"reflect"
 	"strings"
 	"sync"
@@ -74,8 +72,7 @@ func goTypeName(t reflect.Type) string { return t.PkgPath() + "." + t.Name() }
 // SchemaTypes returns the Go type behind each schema of the OpenAPI document, as schema_names.txt writes it.
 // Anonymous types are left out: they are named after their operation or field.
 func SchemaTypes(routes ...func(*Router)) map[string]string {
-	schemas := newRouter(http.NewServeMux(), Core{}, slog.New(slog.DiscardHandler),
-		routes).Huma.OpenAPI().Components.Schemas
+	schemas := describeRoutes(routes).Components.Schemas
 	types := map[string]string{}
 	for name := range schemas.Map() {
 		t := schemas.TypeFromRef("#/components/schemas/" + name)

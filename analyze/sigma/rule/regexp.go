@@ -15,10 +15,11 @@ import (
 // nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
 // engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
-	Text       string      // with its flags
-	Literal    string      // text that every match contains; "" if none is certain
-	goRegexp   *goRegexp   // nil if only package pcre supports the expression
-	pcreRegexp *pcre.Regex // nil if only package regexp supports the expression
+	Text     string    // with its flags
+	Literal  string    // text that every match contains; "" if none is certain
+	goRegexp *goRegexp // nil if only package pcre supports the expression
+	// compilePCRE compiles the expression when it is first needed. It fails if only package regexp supports it.
+	compilePCRE func() (*pcre.Regex, error)
 }
 
 // goRegexp is an expression that package regexp supports.
@@ -44,33 +45,35 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 	if flags != "" {
 		r.Text = "(?" + flags + ")" + text
 	}
-	var perlErr error
-	r.pcreRegexp, perlErr = pcre.Compile(text, pcre.Options{
+	options := pcre.Options{
 		Caseless:  strings.Contains(flags, "i"),
 		Multiline: strings.Contains(flags, "m"),
 		DotAll:    strings.Contains(flags, "s"),
 		DollarEnd: true, // as in package regexp, $ without the flag m does not match before a final newline
-	})
-	parsed, err := syntax.Parse(r.Text, syntax.Perl)
-	switch {
-	case err == nil:
-		// MustCompile cannot panic, because package regexp accepts every expression that its parser has accepted.
-		compile := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(r.Text) })
-		r.goRegexp = &goRegexp{compile: compile, literals: requiredLiterals(parsed)}
-		r.Literal = requiredLiteral(parsed)
-	case perlErr != nil:
-		return nil, perlErr
 	}
+	r.compilePCRE = sync.OnceValues(func() (*pcre.Regex, error) { return pcre.Compile(text, options) })
+	parsed, err := syntax.Parse(r.Text, syntax.Perl)
+	if err != nil {
+		if _, err := r.compilePCRE(); err != nil {
+			return nil, err
+		}
+		return r, nil
+	}
+	// MustCompile cannot panic, because package regexp accepts every expression that its parser has accepted.
+	compile := sync.OnceValue(func() *regexp.Regexp { return regexp.MustCompile(r.Text) })
+	r.goRegexp = &goRegexp{compile: compile, literals: requiredLiterals(parsed)}
+	r.Literal = requiredLiteral(parsed)
 	return r, nil
 }
 
 // Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
-	if r.goRegexp != nil && (r.pcreRegexp == nil || !strutil.IsASCII(v)) {
+	pcreRegexp, err := r.compilePCRE()
+	if r.goRegexp != nil && (err != nil || !strutil.IsASCII(v)) {
 		return r.goRegexp.compile().Match(v)
 	}
 	s.Reset(len(v)) // sets the step budget, which grows with the length of the value
-	return r.pcreRegexp.Match(s, v)
+	return pcreRegexp.Match(s, v)
 }
 
 // requiredLiteral returns the longest text that occurs in every match.

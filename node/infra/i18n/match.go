@@ -76,8 +76,9 @@ type key struct{ context, id string }
 
 // index holds a catalogue's translations: by exact text, and as templates for messages with parameters.
 type index struct {
-	exact     map[key]string
-	templates map[string][]*template // by context, longest literal text first
+	exact map[key]string
+	// templates returns them by context, longest literal text first. A node that only formats messages never calls it.
+	templates func() map[string][]*template
 }
 
 // template is a catalogue entry whose English format, id, can be recognized in a message that was formatted with it.
@@ -96,19 +97,29 @@ var chineseIndex = sync.OnceValue(func() *index {
 })
 
 func newIndex(entries []Entry) *index {
-	c := &index{exact: map[key]string{}, templates: map[string][]*template{}}
+	c := &index{
+		exact:     make(map[key]string, len(entries)),
+		templates: sync.OnceValue(func() map[string][]*template { return buildTemplates(entries) }),
+	}
 	for _, e := range entries {
 		c.exact[key{e.Context, e.ID}] = e.Text
+	}
+	return c
+}
+
+func buildTemplates(entries []Entry) map[string][]*template {
+	templates := map[string][]*template{}
+	for _, e := range entries {
 		if t := newTemplate(e); t != nil {
-			c.templates[e.Context] = append(c.templates[e.Context], t)
+			templates[e.Context] = append(templates[e.Context], t)
 		}
 	}
-	for _, list := range c.templates {
+	for _, list := range templates {
 		slices.SortStableFunc(list, func(a, b *template) int {
 			return cmp.Or(b.literalLen-a.literalLen, b.typedVerbs-a.typedVerbs)
 		})
 	}
-	return c
+	return templates
 }
 
 // verb is one directive of a format.
@@ -195,7 +206,7 @@ func (in *index) match(context, text string) (*template, []string) {
 	isAbsent := func(fixed string) bool { return !strings.Contains(text, fixed) }
 	var fallback *template
 	var fallbackParams []string
-	for _, t := range in.templates[context] {
+	for _, t := range in.templates()[context] {
 		// Rule most templates out by their literal text, before compiling and running the regular expression.
 		if !strings.HasPrefix(text, t.literals[0]) || !strings.HasSuffix(text, t.literals[len(t.literals)-1]) ||
 			slices.ContainsFunc(t.literals, isAbsent) {
