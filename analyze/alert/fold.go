@@ -2,6 +2,7 @@ package alert
 
 import (
 	"cmp"
+	"hash/maphash"
 	"net/netip"
 	"strings"
 	"time"
@@ -31,13 +32,23 @@ type foldKey struct {
 	isRoutine, mayBeRollout bool
 }
 
+// foldDigest stands for a foldKey, which is sixteen times as large. Its seeds are random, so two keys agree neither by
+// chance nor by design.
+type foldDigest [2]uint64
+
 // openWindow holds the first alert of a window and its repeats so far. count excludes the first alert, and last is nil
 // until there is a repeat.
 type openWindow struct {
-	first *Alert
-	last  *Alert
-	count uint64
-	end   time.Time
+	digest foldDigest
+	next   *openWindow // the window that was opened after this one
+	start  time.Time
+	first  *Alert // nil after a repeat, and after [Fold.KeepOnlyLabel]
+	last   *Alert
+	count  uint64
+
+	// These replace first after [Fold.KeepOnlyLabel].
+	firstLabel []string
+	firstLevel Level
 
 	varying varyingDetails
 }
@@ -53,8 +64,11 @@ type Fold struct {
 	windowLength time.Duration
 	newID        func() [16]byte
 	emit         func(*Alert)
-	windows      map[foldKey]*openWindow
-	keysByEnd    []foldKey // keys of the open windows, earliest end first
+	keptLabel    string
+	seeds        [2]maphash.Seed
+	windows      map[foldDigest]*openWindow
+	// oldest and newest are the ends of the list of open windows.
+	oldest, newest *openWindow
 }
 
 // NewFold returns a Fold. id generates the IDs of its summary alerts. A windowLength of 0 disables aggregation.
@@ -64,12 +78,17 @@ func NewFold(windowLength time.Duration, id func() [16]byte, emit func(*Alert)) 
 		windowLength: windowLength,
 		newID:        id,
 		emit:         emit,
-		windows:      map[foldKey]*openWindow{},
+		seeds:        [2]maphash.Seed{maphash.MakeSeed(), maphash.MakeSeed()},
+		windows:      map[foldDigest]*openWindow{},
 	}
 }
 
 // Limit sets the maximum number of open windows; 0 selects the default.
 func (f *Fold) Limit(maxWindows int) { f.maxWindows = cmp.Or(maxWindows, defaultMaxWindows) }
+
+// KeepOnlyLabel makes a window keep only the time, the level and the given label of its first alert, which is then all
+// that [Fold.Previous] returns of it. A flood of distinct alerts then takes a fifth of the memory.
+func (f *Fold) KeepOnlyLabel(label string) { f.keptLabel = label }
 
 // Len is how many windows are open.
 func (f *Fold) Len() int { return len(f.windows) }
@@ -87,11 +106,12 @@ func (f *Fold) Add(a *Alert) {
 		return
 	}
 	f.Advance(a.Time)
-	key := keyOf(a)
-	if open := f.windows[key]; open != nil {
+	digest := f.digestAlert(a)
+	if open := f.windows[digest]; open != nil {
 		if open.last != nil {
 			open.varying.compareAlerts(open.last, a)
 		}
+		open.first = nil
 		open.last = a
 		open.count += a.Count
 		return
@@ -101,9 +121,30 @@ func (f *Fold) Add(a *Alert) {
 		f.emit(a)
 		return
 	}
-	f.windows[key] = &openWindow{first: a, end: a.Time.Add(f.windowLength)}
-	f.keysByEnd = append(f.keysByEnd, key)
-	f.emit(a)
+	open := f.appendWindow(digest, a)
+	f.emit(a) // may change the alert's level and labels
+	if f.keptLabel != "" {
+		open.first = nil
+		open.firstLabel = a.Metadata[f.keptLabel]
+		open.firstLevel = a.Level()
+	}
+}
+
+func (f *Fold) appendWindow(digest foldDigest, first *Alert) *openWindow {
+	open := &openWindow{digest: digest, start: first.Time, first: first}
+	f.windows[digest] = open
+	if f.oldest == nil {
+		f.oldest = open
+	} else {
+		f.newest.next = open
+	}
+	f.newest = open
+	return open
+}
+
+func (f *Fold) digestAlert(a *Alert) foldDigest {
+	key := keyOf(a)
+	return foldDigest{maphash.Comparable(f.seeds[0], key), maphash.Comparable(f.seeds[1], key)}
 }
 
 func keyOf(a *Alert) foldKey {
@@ -135,43 +176,45 @@ func keyOf(a *Alert) foldKey {
 // emit candidate at once.
 func (f *Fold) Previous(candidate *Alert) *Alert {
 	f.Advance(candidate.Time)
-	open := f.windows[keyOf(candidate)]
+	open := f.windows[f.digestAlert(candidate)]
 	if open == nil {
 		return nil
 	}
-	return cmp.Or(open.last, open.first)
+	if whole := cmp.Or(open.last, open.first); whole != nil {
+		return whole
+	}
+	return &Alert{Time: open.start, Grade: open.firstLevel, Metadata: map[string][]string{f.keptLabel: open.firstLabel}}
 }
 
 // Advance closes the windows that ended before now.
 func (f *Fold) Advance(now time.Time) {
-	n := 0
-	for n < len(f.keysByEnd) && !now.Before(f.windows[f.keysByEnd[n]].end) {
-		f.close(f.keysByEnd[n])
-		n++
+	for f.oldest != nil && !now.Before(f.oldest.start.Add(f.windowLength)) {
+		f.closeOldest()
 	}
-	// reslice rather than shift, which in a flood would copy the whole table for each alert
-	f.keysByEnd = f.keysByEnd[n:]
 }
 
 // Flush closes every window.
 func (f *Fold) Flush() {
-	for _, key := range f.keysByEnd {
-		f.close(key)
+	for f.oldest != nil {
+		f.closeOldest()
 	}
-	f.keysByEnd = f.keysByEnd[:0]
 }
 
-// close removes a window, and emits its summary alert if it had repeats.
-func (f *Fold) close(key foldKey) {
-	open := f.windows[key]
-	delete(f.windows, key)
+// closeOldest removes a window, and emits its summary alert if it had repeats.
+func (f *Fold) closeOldest() {
+	open := f.oldest
+	f.oldest = open.next
+	if f.oldest == nil {
+		f.newest = nil
+	}
+	delete(f.windows, open.digest)
 	if open.count == 0 {
 		return
 	}
 	summary := *open.last
 	summary.ID = f.newID()
 	summary.Count = open.count
-	summary.First = open.first.Time
+	summary.First = open.start
 	summary.Last = open.last.Time
 	open.varying.removeFrom(&summary)
 	f.emit(&summary)

@@ -148,10 +148,10 @@ type links struct {
 	next, prev *Flow         // in the timeout list
 	chain      *Flow         // in the hash bucket, or in the free list
 	lastSeen   time.Duration // time of the flow's latest packet, counted from the start of the table
+	hash       uint64        // selects the bucket
 	// list is the index of the timeout list that holds the flow.
 	list      uint8
-	clientIsB bool   // the client is endpoint b of the key
-	hash      uint64 // selects the bucket
+	clientIsB bool // the client is endpoint b of the key
 	// hashedWithVLAN is set if the hash includes the flow's VLAN tags. That happens when a bucket already holds
 	// siblingsMax flows that differ only in their tags.
 	hashedWithVLAN bool

@@ -71,6 +71,7 @@ const (
 	numStates     = 3
 	numLists      = numGroups * numStates
 	bucketsMin    = 1024
+	maxFreeFlows  = 1024                   // so that the memory of a flood is given back
 	sweepInterval = 100 * time.Millisecond // packet time between checks for expired flows
 )
 
@@ -90,6 +91,7 @@ type Table struct {
 	numHashedWithVLAN int
 	// free is the list of ended flows whose memory can be reused.
 	free      *Flow
+	numFree   int
 	nextID    uint64
 	clock     packet.Clock
 	elapsed   time.Duration // capture time so far; Flow.link.lastSeen and lastSweep use this scale
@@ -224,6 +226,7 @@ func (t *Table) create(key Key, hash uint64, swapped bool, p *packet.Packet) *Fl
 	f := t.free
 	if f != nil {
 		t.free = f.link.chain
+		t.numFree--
 	} else {
 		f = &Flow{}
 	}
@@ -425,7 +428,7 @@ func (t *Table) evictionCandidate() *Flow {
 	return f
 }
 
-// finish reports the end of a flow to onEnd, removes the flow from the table, and puts its memory on the free list.
+// finish reports the end of a flow to onEnd, removes the flow from the table, and keeps its memory for reuse.
 func (t *Table) finish(f *Flow, reason EndReason) {
 	f.End = reason
 	t.stats.Ends++
@@ -441,8 +444,11 @@ func (t *Table) finish(f *Flow, reason EndReason) {
 		t.numHashedWithVLAN--
 	}
 	*f = Flow{}
-	f.link.chain = t.free
-	t.free = f
+	if t.numFree < maxFreeFlows {
+		f.link.chain = t.free
+		t.free = f
+		t.numFree++
+	}
 }
 
 func (t *Table) pushBack(f *Flow) {

@@ -142,6 +142,7 @@ func (t *Tap) Frame(f *source.Frame) {
 func (t *Tap) Flush() {
 	if t.current.seen > 0 {
 		t.current.tap = t
+		t.current.frames = slices.Clone(t.current.frames) // its spare capacity is not counted
 		t.sample.add(t.current)
 	}
 	t.current = excerpt{}

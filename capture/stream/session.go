@@ -62,8 +62,12 @@ type Chunk struct {
 // The depth limit (Config.Depth) is the number of bytes that are reassembled in one direction. win buffers those bytes.
 type side struct {
 	isn    uint32
-	hasISN bool  // isn is set
-	next   int64 // offset after the highest byte seen in this side's packets
+	hasISN bool // isn is set
+	// These fill the padding. Every TCP flow has two sides.
+	depthReached bool  // the depth limit was reached
+	rawDelivered bool  // Assembler.Raw has delivered some of its bytes for pattern matching
+	hasUrgent    bool  // urgentOffset is set
+	next         int64 // offset after the highest byte seen in this side's packets
 	// offset up to which the other side has acknowledged; exceeds next if data was not captured yet
 	acked              int64
 	limit              int64 // offset up to which the other side allows it to send
@@ -78,12 +82,9 @@ type side struct {
 	// record its timestamp first. The receiver may therefore be using either ts or unsureTS.
 	unsureTS     uint32
 	fin          int64   // offset of its FIN, -1 when none was seen
-	depthReached bool    // the depth limit was reached
 	depthAt      int64   // offset of the depth limit
 	lostBytes    int64   // bytes missing from the capture
-	rawDelivered bool    // Assembler.Raw has delivered some of its bytes for pattern matching
 	urgent       []int64 // offsets of urgent bytes that have been taken out of the stream, sorted
-	hasUrgent    bool    // urgentOffset is set
 	urgentOffset int64   // offset of the urgent byte that the application has not reached yet
 	win          window
 }

@@ -2,6 +2,7 @@ package http
 
 import (
 	"bytes"
+	"slices"
 
 	"fengsui/capture/flow"
 	"fengsui/capture/proto"
@@ -294,7 +295,7 @@ func (p *Parser) begin(c *proto.Context, dir flow.Direction) *Transaction {
 		t.RequestSeen = true
 		p.sawRequest = true
 		if len(p.waiting) >= waitingMax {
-			p.waiting = append(p.waiting[:0], p.waiting[1:]...)
+			p.waiting = slices.Delete(p.waiting, 0, 1)
 		}
 		p.waiting = append(p.waiting, pendingRequest{tx: t})
 		return t
@@ -366,7 +367,7 @@ func (p *Parser) complete(c *proto.Context, dir flow.Direction) proto.Verdict {
 	p.holdClient = false
 	for i, w := range p.waiting {
 		if w.tx == t {
-			p.waiting = append(p.waiting[:i], p.waiting[i+1:]...)
+			p.waiting = slices.Delete(p.waiting, i, i+1) // clears the last slot, which would keep t alive
 			break
 		}
 	}
@@ -474,7 +475,7 @@ func (p *Parser) End(c *proto.Context, dir flow.Direction, rest []byte) {
 				t.advance(flow.ToClient, Done)
 			}
 		}
-		p.waiting = p.waiting[:0]
+		p.waiting = nil
 	}
 }
 

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/node/api"
 	"fengsui/node/api/alertview"
 	"fengsui/node/siem/alertcodec/alertrecord"
 	"fengsui/node/storage/ingest"
@@ -51,6 +52,7 @@ func (svc *Service) NewSink(ctx context.Context, source Source) *Sink {
 	s := &Sink{Source: source, svc: svc, ctx: ctx}
 	s.fold = alert.NewFold(svc.AggregationWindow, func() [16]byte { return svc.Intake.NewID() }, s.emit)
 	s.fold.Limit(svc.AggregatesMax)
+	s.fold.KeepOnlyLabel(api.LabelEvidence)
 	svc.sinks.Store(s, true)
 	return s
 }
@@ -62,7 +64,7 @@ func (s *Sink) Raise(a *alert.Alert) {
 }
 
 // Add adds an alert that has its ID. If prepare is not nil, it is called first, with the earlier alert that this one
-// repeats, or with nil.
+// repeats, or with nil. Only the level and the label of evidence of that alert may be read.
 func (s *Sink) Add(a *alert.Alert, prepare func(previous *alert.Alert)) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
