@@ -35,7 +35,7 @@ func limitsTextFor(code string) limitsText {
 				"主机和外部地址的删除会同步到本站点其他节点，主机的删除还会同步到上级，因此以写入节点中最小的上限为准。观测数据的大小为估算值；`shelves.db` 会重用空闲页，但不会缩小。\n",
 			budgetIntro: "## 内存预算\n\n节点的内存取机器内存、所在 cgroup 及其上级的限制和 `limits.memory` 中的最小值，至少按 512 MiB 计。" +
 				"扣除 256 MiB 后，三分之二分给下列各表，其中威胁情报使用余下的部分。\n\n" +
-				"表中为各表占满时的 MiB 数，按每项的估算大小计算；按来源或规则分别计的上限只算一份。" +
+				"表中为各表占满时的 MiB 数，按每项的实测大小计算；按来源或规则分别计的上限只算一份。" +
 				"单独设置的配置项优先，且不改变其他各表的份额。`fengsui node status --json` 显示本节点的份额。\n",
 			budgetHeading:     "预算",
 			itemHeading:       "每项字节数",
@@ -76,7 +76,7 @@ func limitsTextFor(code string) limitsText {
 			"A node's memory is the least of the machine's, the limits of its cgroup and those above, and `limits.memory`, " +
 			"and counts as at least 512 MiB. After 256 MiB are set aside, two thirds go to these tables. " +
 			"Threat intelligence gets the part that the others leave.\n\n" +
-			"The columns give the MiB of a full table, from the estimated size of an item. A limit for each source or rule counts once. " +
+			"The columns give the MiB of a full table, from the measured size of an item. A limit for each source or rule counts once. " +
 			"A key that is set wins, and does not change the other shares. `fengsui node status --json` shows a node's shares.\n",
 		budgetHeading:     "budget",
 		itemHeading:       "bytes an item",

@@ -21,8 +21,8 @@ func TestFullTablesFitTheBudgetOfEveryMachine(t *testing.T) {
 }
 
 func TestTheBudgetKeepsStoredItems(t *testing.T) {
-	if got := (Machine{Memory: 3600 * mib}).Defaults()[IntelMemory]; got != 800*mib {
-		t.Errorf("a machine of 4 GB has %d MiB for intelligence, want 800", got/mib)
+	if got := (Machine{Memory: 3600 * mib}).Defaults()[IntelMemory]; got != 755*mib {
+		t.Errorf("a machine of 4 GB has %d MiB for intelligence, want 755", got/mib)
 	}
 	if got := (Machine{Memory: 1e9}).Defaults()[Machines]; got != 50_000 {
 		t.Errorf("a machine of 1 GB keeps %d machines, want 50,000", got)

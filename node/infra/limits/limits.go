@@ -37,7 +37,7 @@ type Limit struct {
 	Min, Max      int64
 	VolumeDivisor int64 // the default is the disk volume's size divided by this; 0: it scales with memory
 	FullMemory    int64 // replaces the constant of this name, if it is set
-	ItemBytes     int64 // the estimated memory of one item; 1 for a size in memory, and 0 outside the memory budget
+	ItemBytes     int64 // the memory of one item, as measured by limitstest; 1 for a size, 0 outside the budget
 	FixedDefault  bool  // Value is the default everywhere; a lower one would lose detections or data
 	Stored        bool  // a lower default would delete stored items, so it keeps a floor on small machines
 	Cache         bool  // a cache is normally full, so fullness and evictions are not problems

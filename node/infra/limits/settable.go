@@ -83,7 +83,7 @@ var settable = [Count]Limit{
 	},
 	Machines: {
 		Key: "limits.machines", Value: 200_000, Source: "analyze/asset.MachinesMax", Min: 100, Max: 200_000,
-		ItemBytes:   1000,
+		ItemBytes:   1100,
 		Stored:      true,
 		Description: Text{"discovered machines", "发现的主机"},
 		WhenReached: Text{
@@ -98,7 +98,6 @@ var settable = [Count]Limit{
 		Source:      "node/feature/assets.externalAddressesMax",
 		Min:         100,
 		Max:         300_000,
-		ItemBytes:   100,
 		Stored:      true,
 		Description: Text{"external addresses with their first and last contact", "记有首次和最近通信时间的外部地址"},
 		WhenReached: Text{
@@ -113,7 +112,7 @@ var settable = [Count]Limit{
 		Min:         100,
 		Max:         1 << 18,
 		Files:       []string{"addresses"},
-		ItemBytes:   100,
+		ItemBytes:   80,
 		Stored:      true,
 		Description: Text{"internal addresses with the time they were first seen", "记有首次出现时间的内部地址"},
 		WhenReached: Text{
@@ -128,7 +127,7 @@ var settable = [Count]Limit{
 		Min:         1000,
 		Max:         1 << 24,
 		Files:       []string{"baselines"},
-		ItemBytes:   400,
+		ItemBytes:   300,
 		Description: Text{"addresses, accounts and names that scenarios count", "场景计数的地址、账号和名称"},
 		WhenReached: Text{
 			"Half is reserved for the steps; one step holds at most a sixteenth. " +
@@ -138,7 +137,7 @@ var settable = [Count]Limit{
 	},
 	SigmaGroups: {
 		Key: "limits.sigma_groups", Value: 1 << 16, Source: "analyze/sigma/correlate.groupsMax", Min: 100, Max: 1 << 22,
-		ItemBytes:   1000,
+		ItemBytes:   1300,
 		Description: Text{"groups of each Sigma correlation", "每条 Sigma 关联规则的分组"},
 		WhenReached: Text{
 			"The oldest group loses its count. The same happens beyond 16 times as many events.",
@@ -151,7 +150,7 @@ var settable = [Count]Limit{
 		Source:      "analyze/signature/track.entriesMax",
 		Min:         100,
 		Max:         1 << 24,
-		ItemBytes:   300,
+		ItemBytes:   600,
 		Description: Text{"thresholds, rate filters and host bits of signatures, each", "特征规则的阈值、速率过滤和主机标志位（分别计）"},
 		WhenReached: Text{
 			"The older half is forgotten, so a threshold fires late or a limited rule alerts again.",
@@ -165,7 +164,7 @@ var settable = [Count]Limit{
 		Min:         1000,
 		Max:         1 << 22,
 		Files:       []string{"business"},
-		ItemBytes:   1000,
+		ItemBytes:   1100,
 		Description: Text{"accounts and clients of business systems", "业务系统的账号和客户端"},
 		WhenReached: Text{
 			"Systems have equal shares, at most a fifth. A full one forgets some, whose habits are learnt again.",
@@ -193,7 +192,7 @@ var settable = [Count]Limit{
 		Source:      "capture/flow.FlowsMax",
 		Min:         1000,
 		Max:         1 << 24,
-		ItemBytes:   1000,
+		ItemBytes:   2000,
 		Description: Text{"open flows", "未结束的流"},
 		WhenReached: Text{
 			"Workers have equal shares. A full one ends an idle flow, unestablished ones first. Its later packets count as a new flow. " +
@@ -241,7 +240,7 @@ var settable = [Count]Limit{
 		Source:       "node/feature/datasec.endpointsMax",
 		Min:          100,
 		Max:          20_000,
-		ItemBytes:    500,
+		ItemBytes:    600,
 		Description:  Text{"API endpoints of the site", "本站点的 API 接口"},
 		WhenReached: Text{
 			"Further ones are analysed but not listed. Those that are weak or carry sensitive data are listed up to twice the limit.",
@@ -254,7 +253,7 @@ var settable = [Count]Limit{
 		Source:      "analyze/alert.defaultMaxWindows",
 		Min:         100,
 		Max:         1 << 22,
-		ItemBytes:   1000,
+		ItemBytes:   1250,
 		FullMemory:  4 << 30,
 		Description: Text{"alerts whose repeats are being counted, for each source", "每个流量来源中正在合并重复的告警"},
 		WhenReached: Text{
@@ -269,7 +268,7 @@ var settable = [Count]Limit{
 		Source:       "node/siem/collector.sendersMax",
 		Min:          100,
 		Max:          1 << 20,
-		ItemBytes:    250,
+		ItemBytes:    350,
 		Description:  Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
 		WhenReached: Text{
 			"Further ones are counted together, and their silence raises no alert. Their logs are kept.",
@@ -283,7 +282,7 @@ var settable = [Count]Limit{
 		Source:       "analyze/vuln/traffic.defaultLimit",
 		Min:          100,
 		Max:          1 << 20,
-		ItemBytes:    250,
+		ItemBytes:    100,
 		Description:  Text{"vulnerabilities seen in traffic in an hour", "一小时内从流量中发现的漏洞"},
 		WhenReached:  Text{"Further ones are not recorded in that hour.", "该小时内不再记录更多漏洞。"},
 	},
@@ -293,7 +292,7 @@ var settable = [Count]Limit{
 		Source:    "analyze/asset.defaultMaxWaiting",
 		Min:       100,
 		Max:       1 << 20,
-		ItemBytes: 500,
+		ItemBytes: 450,
 		Description: Text{
 			"sightings of machines that wait to be stored, and as many external addresses",
 			"等待保存的主机发现记录，以及同样数量的外部地址",
@@ -319,7 +318,7 @@ var settable = [Count]Limit{
 		Source:       "analyze/webattack.waitingMax",
 		Min:          100,
 		Max:          1 << 18,
-		ItemBytes:    1000,
+		ItemBytes:    800,
 		Description:  Text{"web attacks that wait for their response, for each worker", "每个工作协程中等待响应的 Web 攻击"},
 		WhenReached: Text{
 			"Further ones are reported at once, without the outcome that the response would show.",
@@ -333,7 +332,7 @@ var settable = [Count]Limit{
 		Source:       "capture/logread.pendingMax",
 		Min:          100,
 		Max:          1 << 18,
-		ItemBytes:    1000,
+		ItemBytes:    1150,
 		Description:  Text{"log records that wait for their further lines", "等待后续行的多行日志"},
 		WhenReached: Text{
 			"Lines are stored without being joined, also beyond 32 MiB. From half of either, the oldest records stop waiting.",
@@ -373,7 +372,7 @@ var settable = [Count]Limit{
 		Source:      "analyze/process.defaultMaxProcesses",
 		Min:         1000,
 		Max:         1 << 24,
-		ItemBytes:   450,
+		ItemBytes:   360,
 		FullMemory:  4 << 30,
 		Rolling:     true,
 		Description: Text{"processes of hosts, and a third as many logon sessions", "主机的进程，以及数量为其三分之一的登录会话"},
@@ -389,7 +388,7 @@ var settable = [Count]Limit{
 		Source:      "analyze/scenario/internal/beacon.MaxCensusEntries",
 		Min:         100,
 		Max:         1 << 22,
-		ItemBytes:   250,
+		ItemBytes:   200,
 		FullMemory:  2 << 30,
 		Rolling:     true,
 		Description: Text{"servers and TLS clients that beacon detection knows", "信标检测记住的服务器和 TLS 客户端"},
