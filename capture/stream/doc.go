@@ -42,7 +42,7 @@
 //
 // # Memory estimate
 //
-// 100 000 live sessions with a look-back each take 100 000 × (2 × 512 B + 450 B) = 150 MB. A byte is copied once on its
+// 100 000 live sessions with a look-back each take 100 000 × (2 × 512 B + 640 B) = 166 MB. A byte is copied once on its
 // way in, or twice if it arrives out of order.
 //
 // Concurrency: an Assembler and its Sessions belong to one worker. No clock is read.

@@ -2,10 +2,10 @@ package stream
 
 import "math/bits"
 
-// Buffers come in size classes, the powers of two from 512 bytes to 2 MiB. A class is numbered by its exponent. A
+// Buffers come in size classes, the powers of two from 128 bytes to 2 MiB. A class is numbered by its exponent. A
 // bounded number of buffers of each class is kept for reuse.
 const (
-	classMin          = 9
+	classMin          = 7
 	classMax          = 21
 	freeBytesPerClass = 256 << 10 // bytes kept free per size, but at least 4 buffers
 )
