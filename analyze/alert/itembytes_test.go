@@ -48,7 +48,8 @@ func TestAWindowKeepsOnlyWhatItsRepeatsNeed(t *testing.T) {
 	}
 	repeat := &Alert{Time: time.Unix(1e9, 0), Src: netip.MustParseAddrPort("198.18.0.7:1")}
 	previous := fold.Previous(repeat)
-	if previous == nil || previous.Level() != (&Alert{Severity: 2}).Level() || previous.Metadata["evidence"][0] != "file7" {
+	wantLevel := (&Alert{Severity: 2}).Level()
+	if previous == nil || previous.Level() != wantLevel || previous.Metadata["evidence"][0] != "file7" {
 		t.Fatalf("Previous() = %+v, want the level and the evidence of the first alert", previous)
 	}
 	fold.Add(repeat)

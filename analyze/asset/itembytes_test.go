@@ -12,7 +12,8 @@ func TestTheMemoryBudgetCoversASighting(t *testing.T) {
 	n := newNetwork()
 	limitstest.CheckItemBytes(t, limits.PendingSightings, func() int64 {
 		for i := range limitstest.Items {
-			n.flow("tcp", netip.AddrFrom4([4]byte{10, 1, byte(i >> 8), byte(i)}), netip.AddrFrom4([4]byte{198, 18, byte(i >> 8), byte(i)}), 443)
+			client := netip.AddrFrom4([4]byte{10, 1, byte(i >> 8), byte(i)})
+			n.flow("tcp", client, netip.AddrFrom4([4]byte{198, 18, byte(i >> 8), byte(i)}), 443)
 		}
 		waiting, _ := n.QueueStats()
 		return waiting

@@ -16,7 +16,8 @@ func browseWeb(worker *Pipeline) {
 	c := packettest.NewCapture()
 	c.Step = time.Microsecond
 	for i := range limitstest.Items {
-		v := c.TCP(netip.AddrPortFrom(netip.AddrFrom4([4]byte{10, 1, byte(i >> 8), byte(i)}), 40000), packettest.Server).Handshake()
+		client := netip.AddrFrom4([4]byte{10, 1, byte(i >> 8), byte(i)})
+		v := c.TCP(netip.AddrPortFrom(client, 40000), packettest.Server).Handshake()
 		v.Send(flow.ToServer, []byte("GET /news?page=1 HTTP/1.1\r\nHost: oa.example\r\n\r\n"))
 		v.Send(flow.ToClient, []byte("HTTP/1.1 200 OK\r\nContent-Length: 2\r\n\r\nok"))
 		v.Ack(flow.ToClient).Ack(flow.ToServer)

@@ -49,7 +49,7 @@ func TestEveryTableOfTheBudgetIsMeasured(t *testing.T) {
 	}
 	for id, name := range readIDNames(t) {
 		if settable[id].ItemBytes > 0 && !isMeasured[name] {
-			t.Errorf("no test measures %s, want a call of limitstest.CheckItemBytes for limits.%s", settable[id].Key, name)
+			t.Errorf("no test measures %s, want a call of limitstest.CheckItemBytes", settable[id].Key)
 		}
 	}
 }
