@@ -13,8 +13,10 @@ type Config struct {
 	Keep    int      // leading bytes kept for inspection; 0 means KeepDefault
 	Digests []Digest // computed over every file
 	Magic   bool     // add each file's type to its event
-	// DigestCache, if set, saves computing the digests of a repeated file again. It serves files of up to Keep bytes.
+	// DigestCache, if set, saves computing the digests of a repeated file again.
 	DigestCache *DigestCache
+	// ReuseMemory lets files share buffers. File.Data is then valid only until the next Write, or Recycle.
+	ReuseMemory bool
 	// Store receives the files that rules request (File.Store); nil disables storing. StoreAll stores every complete
 	// file.
 	Store    *Store

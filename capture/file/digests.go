@@ -6,16 +6,19 @@ import (
 	"hash"
 	"slices"
 	"sync/atomic"
+
+	"fengsui/capture/internal/bufferpool"
 )
 
-// digestCacheEntries makes a full cache take about 1 MiB.
+// digestCacheEntries makes a full cache take about 1 MiB for files, and 2 MiB for checkpoints.
 const digestCacheEntries = 4096
 
 // DigestCache remembers the digests of recent files by their SHA-256. Many hosts fetch the same scripts, images and
 // updates, and SHA-256 is several times faster than MD5 or SM3 on most processors. A cache serves one Config, and is
 // safe for concurrent use.
 type DigestCache struct {
-	entries [digestCacheEntries]atomic.Pointer[cachedDigests]
+	entries     [digestCacheEntries]atomic.Pointer[cachedDigests]
+	checkpoints [digestCacheEntries]atomic.Pointer[checkpoint]
 }
 
 type cachedDigests struct {
@@ -53,7 +56,15 @@ func (c *Config) usesDigestCache() bool {
 
 // startHashes begins to hash the file as it arrives, from the bytes that it has kept so far.
 func (f *File) startHashes() {
-	f.hashesAtEnd = false
+	if f.hashesAtEnd {
+		f.hashesAtEnd = false
+		f.largeHasher = newCheckpointHasher(f.cfg)
+	}
+	if f.largeHasher != nil {
+		f.adjustCharge(checkpointBytes)
+		f.largeHasher.write(f.Data)
+		return
+	}
 	f.hashes = make([]hash.Hash, len(f.cfg.Digests))
 	for i, d := range f.cfg.Digests {
 		f.hashes[i] = d.New()
@@ -65,9 +76,21 @@ func (f *File) finishDigests() {
 	if f.hashesAtEnd {
 		f.sums = f.cfg.DigestCache.computeSums(f.cfg.Digests, f.Data)
 	}
+	if f.largeHasher != nil {
+		f.sums = f.largeHasher.finish()
+	}
 	for _, h := range f.hashes {
 		f.sums = append(f.sums, h.Sum(nil))
 	}
+	f.stopHashes()
+}
+
+func (f *File) stopHashes() {
+	if f.largeHasher != nil {
+		bufferpool.Put(f.largeHasher.pending)
+		f.adjustCharge(-checkpointBytes)
+	}
+	f.largeHasher = nil
 	f.hashes = nil
 	f.hashesAtEnd = false
 }

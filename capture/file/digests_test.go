@@ -9,6 +9,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/emmansun/gmsm/sm3"
+
 	"fengsui/capture/flow"
 )
 
@@ -61,5 +63,56 @@ func TestARepeatedFileIsHashedOnce(t *testing.T) {
 	}
 	if hashed != 2 {
 		t.Errorf("two different files were hashed %d times", hashed)
+	}
+}
+
+// countedMD5 counts the bytes that it hashes.
+type countedMD5 struct {
+	resumableHash
+	hashedBytes *int
+}
+
+func (c countedMD5) Write(b []byte) (int, error) {
+	*c.hashedBytes += len(b)
+	return c.resumableHash.Write(b)
+}
+
+func TestLargeFilesResumeFromCheckpoints(t *testing.T) {
+	hashedBytes := 0
+	newCountedMD5 := func() hash.Hash { return countedMD5{md5.New().(resumableHash), &hashedBytes} }
+	c := &Config{
+		Digests:     []Digest{{"md5", newCountedMD5}, {"sha256", sha256.New}, {"sm3", sm3.New}},
+		DigestCache: new(DigestCache),
+	}
+	original := make([]byte, 4*checkpointBytes+100)
+	_, _ = rand.NewChaCha8([32]byte{}).Read(original)
+	changed := slices.Clone(original)
+	changed[2*checkpointBytes+5]++
+	for i, test := range []struct {
+		name       string
+		content    []byte
+		wantHashed int
+	}{
+		{"a new file", original, len(original)},
+		{"its repeat", original, 0},
+		{"a change in the middle", changed, 2*checkpointBytes + 100},
+		{"an end at a checkpoint", original[:3*checkpointBytes], 0},
+		{"an end after a checkpoint", original[:3*checkpointBytes+1], 1},
+	} {
+		hashedBytes = 0
+		f := New(c, flow.ToClient, nil)
+		for piece := range slices.Chunk(test.content, 1400+i*30_000) {
+			f.Write(piece)
+		}
+		f.Close()
+		wantMD5, wantSHA256, wantSM3 := md5.Sum(test.content), sha256.Sum256(test.content), sm3.Sum(test.content)
+		for name, want := range map[string][]byte{"md5": wantMD5[:], "sha256": wantSHA256[:], "sm3": wantSM3[:]} {
+			if got := f.Sum(name); !bytes.Equal(got, want) {
+				t.Errorf("%s: %s is %x, want %x", test.name, name, got, want)
+			}
+		}
+		if hashedBytes != test.wantHashed {
+			t.Errorf("%s: MD5 read %d bytes, want %d", test.name, hashedBytes, test.wantHashed)
+		}
 	}
 }

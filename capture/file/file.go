@@ -5,6 +5,7 @@ import (
 
 	"fengsui/capture/budget"
 	"fengsui/capture/flow"
+	"fengsui/capture/internal/bufferpool"
 )
 
 // State indicates whether a file is still open, complete or truncated.
@@ -34,9 +35,11 @@ type File struct {
 	maxDataBytes  int
 	expectedBytes int // expected length of Data, from the declared size
 	account       *budget.Account
-	charged       int // bytes charged to account
+	charged       int    // bytes charged to account
+	buffer        []byte // the memory of Data, if it is to be reused
 	hashes        []hash.Hash
-	hashesAtEnd   bool // Data is the whole file so far, and is hashed when the file ends
+	largeHasher   *checkpointHasher // replaces hashes if there is a cache
+	hashesAtEnd   bool              // Data is the whole file so far, and is hashed when the file ends
 	sums          [][]byte
 	tail          []byte // the bytes after Data, buffered for the store
 	reservedBytes int    // taken from the store's memory budget
@@ -88,8 +91,31 @@ const maxPreallocBytes = 32 << 10
 func (f *File) Expect(n int64) {
 	if n > 0 && f.Data == nil {
 		f.expectedBytes = int(min(n, int64(f.maxDataBytes)))
-		f.Data = make([]byte, 0, min(f.expectedBytes, maxPreallocBytes))
+		f.growData(min(f.expectedBytes, maxPreallocBytes))
 		f.adjustCharge(cap(f.Data))
+	}
+}
+
+// growData moves Data to a buffer of a given capacity.
+func (f *File) growData(capacity int) {
+	// Parsers and detectors may keep parts of what a client sent, so only a server's files share memory.
+	if f.cfg == nil || !f.cfg.ReuseMemory || f.Dir != flow.ToClient {
+		f.Data = append(make([]byte, 0, capacity), f.Data...)
+		return
+	}
+	old := f.buffer
+	f.buffer = bufferpool.Get(capacity)
+	f.Data = append(f.buffer[:0:capacity], f.Data...)
+	bufferpool.Put(old)
+}
+
+// Recycle lets other files reuse the memory of an ended file, if Config.ReuseMemory is set. Data is then empty. Call it
+// when nothing reads the file's transaction any more.
+func (f *File) Recycle() {
+	if f.buffer != nil && f.State != Open {
+		bufferpool.Put(f.buffer)
+		f.buffer = nil
+		f.Data = nil
 	}
 }
 
@@ -102,6 +128,9 @@ func (f *File) Write(b []byte) {
 	if f.hashesAtEnd && len(f.Data)+len(b) > f.maxDataBytes {
 		f.startHashes()
 	}
+	if f.largeHasher != nil {
+		f.largeHasher.write(b)
+	}
 	for _, h := range f.hashes {
 		h.Write(b) //nolint:errcheck // hash.Hash never fails
 	}
@@ -113,7 +142,7 @@ func (f *File) Write(b []byte) {
 		// Grow the slice explicitly, because append grows large slices by only a quarter, which would copy a file five
 		// times.
 		if need := len(f.Data) + n; need > oldCap {
-			f.Data = append(make([]byte, 0, f.nextCapacity(need)), f.Data...)
+			f.growData(f.nextCapacity(need))
 		}
 		f.Data = append(f.Data, b[:n]...)
 		f.adjustCharge(cap(f.Data) - oldCap)
@@ -139,7 +168,7 @@ func (f *File) Wants(offset uint64, n int) int {
 	switch {
 	case f.State != Open || f.hasGap:
 		return 0
-	case len(f.hashes) > 0, f.hashesAtEnd, f.cfg != nil && f.cfg.Store != nil:
+	case len(f.hashes) > 0, f.hashesAtEnd, f.largeHasher != nil, f.cfg != nil && f.cfg.Store != nil:
 		return n // the digests and the store need every byte
 	case offset >= uint64(f.maxDataBytes):
 		return 0
@@ -178,8 +207,7 @@ func (f *File) Gap(n int64) {
 	}
 	f.Size += uint64(max(n, 0))
 	f.hasGap = true
-	f.hashes = nil
-	f.hashesAtEnd = false
+	f.stopHashes()
 }
 
 // Close ends the file after all its bytes, except for gaps, have been written.

@@ -269,3 +269,30 @@ func TestStoreSeals(t *testing.T) {
 		}
 	}
 }
+
+func TestRecyclingSparesFilesThatAreStillNeeded(t *testing.T) {
+	c := &Config{ReuseMemory: true}
+	write := func(dir flow.Direction, fill byte) *File {
+		f := New(c, dir, nil)
+		for range 10 {
+			f.Write(bytes.Repeat([]byte{fill}, 1000))
+		}
+		return f
+	}
+	open, upload, download := write(flow.ToClient, 'o'), write(flow.ToServer, 'u'), write(flow.ToClient, 'd')
+	upload.Close()
+	download.Close()
+	for _, f := range []*File{open, upload, download} {
+		f.Recycle()
+		f.Recycle()
+	}
+	first, second := write(flow.ToClient, '1'), write(flow.ToClient, '2')
+	for fill, f := range map[byte]*File{'o': open, 'u': upload, '1': first, '2': second} {
+		if !bytes.Equal(f.Data, bytes.Repeat([]byte{fill}, 10_000)) {
+			t.Errorf("the file of %q has changed", fill)
+		}
+	}
+	if download.Data != nil {
+		t.Errorf("a recycled file has %d bytes, want none", len(download.Data))
+	}
+}

@@ -268,6 +268,7 @@ func (s *Store) enqueue(f *File, e *event.Event) bool {
 		// The queued file now owns the tail and its memory reservation, and save releases the reservation.
 		f.reservedBytes = 0
 		f.tail = nil
+		f.buffer = nil // Data must outlive the transaction
 		return true
 	default:
 		s.release(len(f.Data))

@@ -32,6 +32,7 @@ func releaseTx(tx proto.Transaction) {
 		for _, dir := range [2]flow.Direction{flow.ToServer, flow.ToClient} {
 			for _, file := range c.Files(dir) {
 				file.Release()
+				file.Recycle()
 			}
 		}
 	}

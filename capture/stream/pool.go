@@ -1,6 +1,10 @@
 package stream
 
-import "math/bits"
+import (
+	"math/bits"
+
+	"fengsui/capture/internal/bufferpool"
+)
 
 // Buffers come in size classes, the powers of two from 128 bytes to 2 MiB. A class is numbered by its exponent. A
 // bounded number of buffers of each class is kept for reuse.
@@ -45,7 +49,7 @@ func (p *pool) get(n int) []byte {
 		*list = (*list)[:k-1]
 		return buf
 	}
-	return make([]byte, 0, size)
+	return bufferpool.Get(int(size))
 }
 
 func (p *pool) put(buf []byte) {
@@ -64,6 +68,8 @@ func (p *pool) recycle() {
 		list := &p.free[c-classMin]
 		if len(*list) < max(4, freeBytesPerClass>>c) {
 			*list = append(*list, buf[:0])
+		} else {
+			bufferpool.Put(buf)
 		}
 	}
 	p.released = p.released[:0]

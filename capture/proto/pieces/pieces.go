@@ -9,7 +9,10 @@
 // A File is used only by the worker that owns its flow.
 package pieces
 
-import "fengsui/capture/file"
+import (
+	"fengsui/capture/file"
+	"fengsui/capture/internal/bufferpool"
+)
 
 // These limit the queued out-of-order data.
 const (
@@ -48,7 +51,9 @@ type piece struct {
 // declared size, which may never arrive.
 func (p *piece) appendData(b []byte) {
 	if need := len(p.data) + len(b); need > cap(p.data) && need <= p.declaredSize {
-		p.data = append(make([]byte, 0, min(2*need, p.declaredSize)), p.data...)
+		old := p.data
+		p.data = append(bufferpool.Get(min(2*need, p.declaredSize)), old...)
+		bufferpool.Put(old)
 	}
 	p.data = append(p.data, b...)
 }
@@ -191,6 +196,7 @@ func (f *File) flushQueue(forceBefore uint64) (grown bool) {
 			f.Next += uint64(p.size) - alreadyWritten
 			grown = true
 		}
+		bufferpool.Put(p.data)
 	}
 	return grown
 }

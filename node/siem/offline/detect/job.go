@@ -127,6 +127,7 @@ func (j *job) config() pipeline.Config {
 			StoreAll:    j.fileStore != nil,
 			Digests:     j.digests,
 			DigestCache: new(file.DigestCache),
+			ReuseMemory: true,
 		}
 	}
 	return cfg

@@ -126,6 +126,7 @@ func (m *Module) openFiles() (*file.Config, []sensor.Task, error) {
 	out := &file.Config{
 		Keep:        int(c.KeepBytes), // the leading bytes of each file that are kept for inspection
 		DigestCache: new(file.DigestCache),
+		ReuseMemory: true,
 	}
 	for _, name := range c.Digests {
 		d := file.Digest{Name: name}
