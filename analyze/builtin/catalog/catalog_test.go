@@ -83,3 +83,13 @@ func TestWhatOthersCanSendToAHostIsNotConclusive(t *testing.T) {
 		}
 	}
 }
+
+// ProofOf looks for an alert's number only among the signatures.
+func TestOnlySignaturesHaveNumbers(t *testing.T) {
+	for _, d := range Detections() {
+		isNumber := strings.Trim(d.ID, "0123456789") == ""
+		if isNumber != (d.Part == builtin.Signatures) {
+			t.Errorf("detection %s is of the part %v", d.ID, d.Part)
+		}
+	}
+}

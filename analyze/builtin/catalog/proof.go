@@ -8,20 +8,38 @@ import (
 	"fengsui/analyze/activity"
 	"fengsui/analyze/alert"
 	"fengsui/analyze/builtin"
+	"fengsui/analyze/builtin/signatures"
 	"fengsui/analyze/correlate"
 	"fengsui/analyze/evidence"
 	"fengsui/analyze/program"
 	"fengsui/analyze/scenario"
 )
 
-var detectionsByID = sync.OnceValue(func() map[string]*builtin.Detection {
-	all := Detections()
+var (
+	detectionsByID = sync.OnceValue(func() map[string]*builtin.Detection { return indexByID(Detections()) })
+	signaturesByID = sync.OnceValue(func() map[string]*builtin.Detection { return indexByID(signatures.Detections()) })
+)
+
+func indexByID(all []builtin.Detection) map[string]*builtin.Detection {
 	byID := make(map[string]*builtin.Detection, len(all))
 	for i := range all {
 		byID[all[i].ID] = &all[i]
 	}
 	return byID
-})
+}
+
+// findByRuleOf returns the detection that has the ID of an alert's rule, or nil.
+func findByRuleOf(a *alert.Alert) *builtin.Detection {
+	switch {
+	case a.SID != 0:
+		// Only signatures have numbers. A node that runs no log rules therefore need not parse them.
+		var digits [10]byte
+		return signaturesByID()[string(strconv.AppendUint(digits[:0], uint64(a.SID), 10))]
+	case a.Rule != "":
+		return detectionsByID()[a.Rule]
+	}
+	return nil
+}
 
 // ProofOf returns how strongly an alert indicates that its victim, or its attacker, is compromised. A built-in
 // detection declares this in its Proves field, and for any other rule it is inferred from the alert. r identifies the
@@ -30,13 +48,9 @@ func ProofOf(a *alert.Alert, r correlate.Roles) evidence.Proof {
 	if a.Metadata[alert.LabelRoutine] != nil {
 		return evidence.Proof{}
 	}
-	id := a.Rule
-	if a.SID != 0 {
-		id = strconv.FormatUint(uint64(a.SID), 10)
-	}
 	var proof evidence.Proof
 	// A rule that the site has added may use the ID of a built-in one, so the title must match too.
-	if d := detectionsByID()[id]; d != nil && d.Title.EN == a.Msg {
+	if d := findByRuleOf(a); d != nil && d.Title.EN == a.Msg {
 		proof = d.Proves.WithOutcome(r.Outcome)
 	} else {
 		proof = correlate.InferProof(a, r)
