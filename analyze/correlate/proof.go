@@ -159,24 +159,18 @@ func inferFromActivity(a *alert.Alert, r Roles) evidence.Proof {
 
 // isFirm reports whether an alert is high or critical, and its title has no word of doubt such as "possible".
 func isFirm(a *alert.Alert) bool {
-	hedges := titleHasAny(a, "possible", "potential", "suspected", "suspicious", "likely", "疑似", "可疑")
-	return a.Level() <= alert.High && !hedges
-}
-
-// titleHasAny reports whether an alert's title contains one of the words, which must be in lower case.
-func titleHasAny(a *alert.Alert, words ...string) bool {
-	title := strings.ToLower(a.Msg)
-	return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(title, word) })
+	return a.Level() <= alert.High && !readTitle(a.Msg).doubt
 }
 
 // kindOf returns the kind of threat that an alert's class, title, techniques or stage imply, in that order.
 func kindOf(a *alert.Alert, stage Stage) evidence.Kind {
+	mentions := readTitle(a.Msg)
 	switch {
-	case a.Class == classMining, titleHasAny(a, "coinminer", "mining pool", "挖矿", "矿池"):
+	case a.Class == classMining, mentions.mining:
 		return evidence.Mining
-	case titleHasAny(a, "webshell", "web shell", "网页后门"):
+	case mentions.webShell, mentions.chineseWebShell:
 		return evidence.WebShell
-	case titleHasAny(a, "reverse shell", "反弹"):
+	case mentions.reverseShell, mentions.chineseReverse:
 		return evidence.ReverseShell
 	}
 	for _, technique := range a.Metadata[LabelTechnique] {

@@ -133,37 +133,34 @@ func traitsOf(a *alert.Alert) (traits ruleTraits) {
 // in the home network.
 func (t *ruleTraits) readMessage(a *alert.Alert) {
 	family := messageFamily(a.Msg)
-	msg := strings.ToLower(a.Msg)
-	mentions := func(words ...string) bool {
-		return slices.ContainsFunc(words, func(w string) bool { return strings.Contains(msg, w) })
-	}
+	mentions := readTitle(a.Msg)
 	// The packet is a response if its destination is the client. If the alert does not name the client's side, clientOf
 	// infers it from the ports.
 	isResponse := cmp.Or(a.Client, clientOf(a)) == alert.SideDestination
 	familyActivity := activityByFamily[family]
-	t.adjustActivity(a, family, isResponse, mentions("webshell", "web shell", "backdoor"))
+	t.adjustActivity(a, family, isResponse, mentions.webShell || mentions.backdoor)
 	t.victimRole = victimRoleOf(family, a.Metadata[LabelTarget])
-	if mentions("webshell", "web shell") && t.victimRole == victimEither {
+	if mentions.webShell && t.victimRole == victimEither {
 		t.victimRole = victimServer
 	}
-	t.inbound = mentions("inbound")
+	t.inbound = mentions.inbound
 	t.failure = a.Class == "Unsuccessful User Privilege Gain"
-	t.refusal = isResponse && mentions("unsuccessful", "fail", "denied", "forbidden", "incorrect", "brute")
+	t.refusal = isResponse && mentions.refusal
 	classNamesSuccess := strings.HasPrefix(a.Class, "Successful ") && t.activity != luring
-	t.success = classNamesSuccess || (mentions("success") && !mentions("unsuccess"))
+	t.success = classNamesSuccess || mentions.success
 	// The rule matches a victim's output in three cases:
 	//   - The message names a reverse shell that is not inbound.
 	//   - The rule detects an intruder's successful command.
 	//   - The packet is a response to an attack, and shows success or comes from a web or SQL server.
-	outboundShell := mentions("reverse shell") && !t.inbound
+	outboundShell := mentions.reverseShell && !t.inbound
 	successfulCommand := familyActivity == intruding && t.success
 	serverFamily := family == "WEB_SERVER" || family == "WEB_SPECIFIC_APPS" || family == "SQL"
 	responseToAttack := isResponse && t.activity == attacking && (t.success || serverFamily)
 	t.matchesOutput = outboundShell || successfulCommand || responseToAttack
 	t.onlyHint = familyActivity == harmless || family == "HUNTING" || family == "JA3" || family == "USER_AGENTS" ||
-		mentions("vulnerable")
+		mentions.vulnerable
 	// Log4Shell runs when the request is logged, whatever the server responds.
-	t.blindExploit = mentions("log4j", "log4shell", "jndi")
+	t.blindExploit = mentions.log4Shell
 	t.matchesReaction = isResponse && family == "EXPLOIT" && a.Home == alert.SideSource
 }
 
