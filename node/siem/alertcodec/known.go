@@ -38,10 +38,18 @@ type Known struct {
 // about the victim. Only the origin site can do this, because a private address means something different at every
 // site.
 func (k Known) Label(a *alert.Alert) *alert.Alert {
-	labelled := *a
-	// copy, because all alerts of a rule share its map; 8 leaves space for the labels
-	labelled.Metadata = make(map[string][]string, len(a.Metadata)+8)
-	maps.Copy(labelled.Metadata, a.Metadata)
+	labelled := &alert.Alert{Metadata: make(map[string][]string, len(a.Metadata)+8)} // 8 leaves space for the labels
+	k.LabelInto(labelled, a)
+	return labelled
+}
+
+// LabelInto is like Label, but overwrites labelled, whose map of metadata it reuses.
+func (k Known) LabelInto(labelled, a *alert.Alert) {
+	metadata := labelled.Metadata
+	clear(metadata)
+	maps.Copy(metadata, a.Metadata) // all alerts of a rule share its map
+	*labelled = *a
+	labelled.Metadata = metadata
 	roles := correlate.RolesOf(a, k.isInside)
 	k.labelRoles(labelled.Metadata, a, roles)
 	// Record whether the traffic passed a relay, such as a proxy, or came from a declared scanner or jump host.
@@ -79,8 +87,7 @@ func (k Known) Label(a *alert.Alert) *alert.Alert {
 		k.Zones.Path(cmp.Or(src, dst), cmp.Or(dst, src), 0, 0).Label(labelled.Metadata)
 	}
 	// The proof states how strongly the alert indicates that the victim or the attacker is compromised.
-	labelled.Metadata[labelProof] = []string{catalog.ProofOf(&labelled, roles).String()}
-	return &labelled
+	labelled.Metadata[labelProof] = []string{catalog.ProofOf(labelled, roles).String()}
 }
 
 // zoneOf returns the name of the zone that contains an address, or "". It looks the address up with no VLAN and no VNI.

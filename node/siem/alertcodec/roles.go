@@ -83,8 +83,10 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 			put(labelInside, side.String())
 		}
 	}
-	if source, err := netip.ParseAddr(firstOf(metadata, alert.LabelSessionSource)); err == nil && k.isInside(source) {
-		put(labelInside, sessionSide)
+	if label := firstOf(metadata, alert.LabelSessionSource); label != "" {
+		if source, err := netip.ParseAddr(label); err == nil && k.isInside(source) {
+			put(labelInside, sessionSide)
+		}
 	}
 	attacker, _ := k.lookup(a.End(r.Attacker).Addr().Unmap())
 	put(labelAttackerAsset, attacker.Name)

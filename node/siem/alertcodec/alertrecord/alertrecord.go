@@ -13,21 +13,12 @@ import (
 )
 
 // Encode converts a detector's alert to a journal record, and returns the record's class, which sets its priority on
-// the way to the parent site. The record has the two parts of [alertcodec.ToWire], so that a site which forwards it can
+// the way to the parent site. The record has the two parts of [alertcodec.EncodeParts], so that a site which forwards it can
 // leave out the parties.
 func Encode(a *alert.Alert, origin identity.Site, node string, detected time.Time) (wire.Class, journal.Record, error) {
-	detection, parties := alertcodec.ToWire(a, origin, node, detected)
+	detection, parties := alertcodec.EncodeParts(a, origin, node, detected)
 	r := journal.Record{ID: a.ID, At: timeutil.ToNanos(a.Time), Level: ledgerLevel(a.Level()), Type: alertcodec.TypeAlert}
-	for _, part := range []struct {
-		tag     journal.Tag
-		message *wire.Alert
-	}{{journal.TagEvent, detection}, {journal.TagParties, parties}} {
-		b, err := alertcodec.EncodeAlert(part.message)
-		if err != nil {
-			return 0, r, err
-		}
-		r.Parts = append(r.Parts, journal.Part{Tag: part.tag, Data: b})
-	}
+	r.Parts = []journal.Part{{Tag: journal.TagEvent, Data: detection}, {Tag: journal.TagParties, Data: parties}}
 	return alertcodec.ClassOf(a.Level()), r, nil
 }
 

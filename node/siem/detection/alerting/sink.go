@@ -2,7 +2,6 @@ package alerting
 
 import (
 	"context"
-	"maps"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -34,8 +33,9 @@ type Source struct {
 // concurrent use.
 type Sink struct {
 	Source
-	svc *Service
-	ctx context.Context
+	svc         *Service
+	ctx         context.Context
+	replayLabel []string // holds ReplayName, if there is one
 
 	raised      atomic.Uint64
 	emitted     atomic.Uint64
@@ -45,11 +45,17 @@ type Sink struct {
 	fold  *alert.Fold
 	batch []ingest.Record
 	timer *time.Timer // runs while records are batched
+
+	labelled alert.Alert // reused for each alert that is encoded
 }
 
 // NewSink returns a sink, which the caller must close. ctx ends the waiting of a source that has a job.
 func (svc *Service) NewSink(ctx context.Context, source Source) *Sink {
 	s := &Sink{Source: source, svc: svc, ctx: ctx}
+	s.labelled.Metadata = map[string][]string{}
+	if source.ReplayName != "" {
+		s.replayLabel = []string{source.ReplayName}
+	}
 	s.fold = alert.NewFold(svc.AggregationWindow, func() [16]byte { return svc.Intake.NewID() }, s.emit)
 	s.fold.Limit(svc.AggregatesMax)
 	s.fold.KeepOnlyLabel(api.LabelEvidence)
@@ -114,12 +120,10 @@ func (s *Sink) emit(a *alert.Alert) {
 	}
 	now := time.Now()
 	// Add the asset, unit and zone that this site knows for the alert's addresses.
-	a = s.svc.Known.Label(a)
-	if s.ReplayName != "" {
-		labelled := *a
-		labelled.Metadata = map[string][]string{alertview.LabelReplay: {s.ReplayName}}
-		maps.Copy(labelled.Metadata, a.Metadata)
-		a = &labelled
+	s.svc.Known.LabelInto(&s.labelled, a)
+	a = &s.labelled
+	if s.replayLabel != nil && a.Metadata[alertview.LabelReplay] == nil {
+		a.Metadata[alertview.LabelReplay] = s.replayLabel
 	}
 	class, r, err := alertrecord.Encode(a, s.svc.Site, s.svc.Node, now)
 	if err != nil {
