@@ -46,6 +46,13 @@ func (b *Batch) Add(e *Event) {
 	b.heads = append(b.heads, entry{Head: e.Head, fieldsEnd: uint32(len(b.fields)), textEnd: uint32(len(b.text))})
 }
 
+// CopyTo makes dst a copy of b, and reuses the memory of dst.
+func (b *Batch) CopyTo(dst *Batch) {
+	dst.heads = append(dst.heads[:0], b.heads...)
+	dst.fields = append(dst.fields[:0], b.fields...)
+	dst.text = append(dst.text[:0], b.text...)
+}
+
 // AddWithout is like Add, but leaves out a field that has one text value, and does not copy that text.
 func (b *Batch) AddWithout(e *Event, name Name) {
 	position := e.findPosition(name)

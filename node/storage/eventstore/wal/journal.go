@@ -56,6 +56,7 @@ type Config struct {
 type Journal struct {
 	cfg    Config
 	codecs sync.Pool // *batchCodec
+	recent recentBatches
 
 	mu           sync.Mutex
 	segments     []*segment // oldest first; only the last is written to, and only if this process created it
@@ -185,6 +186,7 @@ func (j *Journal) tryAppend(b *event.Batch) (changed <-chan struct{}, err error)
 	// Give the batch's events their sequence numbers, starting with h.first. h.next returns the number that follows the
 	// batch.
 	b.Number(h.first)
+	j.recent.keepCopy(b)
 	j.nextSequence, j.total = h.next(), j.total.plus(h.events)
 	j.notifyChanged()
 	return nil, nil

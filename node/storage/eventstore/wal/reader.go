@@ -214,7 +214,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		into = &r.mixed
 		into.Reset()
 	}
-	if err := r.codec.unpack(file, at, &record, into); err != nil {
+	if err := r.readEvents(file, at, &record, into); err != nil {
 		b.Reset()
 		if !errors.Is(err, errDamaged) {
 			return nil, nil, err
@@ -234,6 +234,18 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		}
 	}
 	return &record, nil, nil
+}
+
+// readEvents reads the events of a record into b, which is empty. It verifies the record even if it can take a copy of
+// the events from memory, so that a failing disk shows at once.
+func (r *Reader) readEvents(file segmentFile, offset int64, h *header, b *event.Batch) error {
+	if err := r.codec.load(file, offset, h); err != nil {
+		return err
+	}
+	if r.j.recent.take(h.first, b) {
+		return nil
+	}
+	return r.codec.decode(h, b)
 }
 
 // advancePast moves the reader past a record. Selected events between the reader's old position and the record could

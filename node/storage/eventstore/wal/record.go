@@ -245,6 +245,11 @@ func (c *batchCodec) unpack(file segmentFile, offset int64, h *header, b *event.
 	if err := c.load(file, offset, h); err != nil {
 		return err
 	}
+	return c.decode(h, b)
+}
+
+// decode reads the events of the loaded record into b, which is empty.
+func (c *batchCodec) decode(h *header, b *event.Batch) error {
 	compressed := c.packed
 	if h.encrypted {
 		if c.sealer == nil {
