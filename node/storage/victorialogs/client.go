@@ -18,6 +18,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/infra/redact"
+	"fengsui/node/storage/victorialogs/cluster"
 )
 
 // Errors that callers may check for.
@@ -96,6 +97,12 @@ func newClient(
 // writeBufferBytes is the size of the buffer of each connection to the engine.
 const writeBufferBytes = 256 << 10
 
+type mayLagKey struct{}
+
+// AllowLag returns a context for the searches of background jobs. While events arrive fast, these may miss the rows of
+// the last five seconds instead of the last second. The engine then need not write short blocks and merge them again.
+func AllowLag(ctx context.Context) context.Context { return context.WithValue(ctx, mayLagKey{}, true) }
+
 // call makes one POST request, and the caller closes the response body. If body is nil, form is sent as the body;
 // otherwise form goes into the URL.
 func (c *client) call(ctx context.Context, path string, form url.Values, body []byte) (io.ReadCloser, error) {
@@ -115,6 +122,9 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 		return nil, fmt.Errorf("ask the event store: %w", err)
 	}
 	r.Header.Set("Content-Type", contentType)
+	if c.proc != nil && ctx.Value(mayLagKey{}) != nil {
+		r.Header.Set(cluster.MayLagHeader, "1")
+	}
 	// With a known length, package http copies the body through its buffer. As one chunk, it is written directly.
 	if c.proc != nil && len(body) > writeBufferBytes {
 		r.ContentLength = -1

@@ -1,6 +1,7 @@
 package victorialogs
 
 import (
+	"hash/maphash"
 	"math/bits"
 	"slices"
 	"sync"
@@ -12,10 +13,11 @@ import (
 // The storage engine, VictoriaLogs, sorts the fields of every row by name. This file sorts them before they are sent,
 // which is much cheaper because each name has a precomputed numeric rank. The engine then only has to check the order.
 
-// rankedName is a field name that is known in advance, and its position in the engine's sort order.
+// rankedName is a field name and its position in the engine's sort order.
 type rankedName struct {
 	encoded string // length-prefixed
 	rank    uint32
+	hash    uint64
 }
 
 // rankedNames holds the names in the event dictionary (the field names built into package event), and those of the
@@ -25,6 +27,19 @@ type rankedNames struct {
 	byName                                             []rankedName // by event.Name
 	part, words, dataset, sequence, severity, ingested rankedName
 	rankLimit                                          int // exceeds every rank
+
+	sorted []string
+	seed   maphash.Seed
+}
+
+// rankName returns a name with its rank. An unknown name gets the rank of the next known one.
+func (c *rankedNames) rankName(name string) rankedName {
+	index, _ := slices.BinarySearch(c.sorted, name)
+	rank := index + 1
+	if name == columnMessage {
+		rank = 0 // the engine gives the message the empty name, which sorts first
+	}
+	return rankedName{encoded: string(appendText(nil, name)), rank: uint32(rank), hash: maphash.String(c.seed, name)}
 }
 
 // knownColumns returns the ranks of the columns that every build has. They are read-only.
@@ -39,25 +54,15 @@ var knownColumns = sync.OnceValue(func() *rankedNames {
 		columnPart, logsql.WordsField, columnDataset, columnSequence, columnSeverity, columnIngested,
 	})
 	slices.Sort(sorted)
-	of := func(name string) rankedName {
-		index, _ := slices.BinarySearch(sorted, name)
-		rank := index + 1
-		if name == columnMessage {
-			rank = 0 // the engine gives the message the empty name, which sorts first
-		}
-		return rankedName{encoded: string(appendText(nil, name)), rank: uint32(rank)}
-	}
-	c := &rankedNames{
-		part:      of(columnPart),
-		words:     of(logsql.WordsField),
-		dataset:   of(columnDataset),
-		sequence:  of(columnSequence),
-		severity:  of(columnSeverity),
-		ingested:  of(columnIngested),
-		rankLimit: len(sorted) + 1,
-	}
+	c := &rankedNames{sorted: sorted, seed: maphash.MakeSeed(), rankLimit: len(sorted) + 1}
+	c.part = c.rankName(columnPart)
+	c.words = c.rankName(logsql.WordsField)
+	c.dataset = c.rankName(columnDataset)
+	c.sequence = c.rankName(columnSequence)
+	c.severity = c.rankName(columnSeverity)
+	c.ingested = c.rankName(columnIngested)
 	for _, name := range names {
-		c.byName = append(c.byName, of(name))
+		c.byName = append(c.byName, c.rankName(name))
 	}
 	return c
 })
@@ -65,8 +70,9 @@ var knownColumns = sync.OnceValue(func() *rankedNames {
 // fieldSpan locates a field of the current row. start and valueStart are the offsets of the field and of its value in
 // rowEncoder.bytes.
 type fieldSpan struct {
-	rank              uint32
 	start, valueStart int
+	rank              uint32
+	isCustom          bool
 	noWords           bool // the value is a number, an address, a time or plain ASCII, and adds nothing to the column words
 }
 
@@ -85,9 +91,13 @@ const shortFieldBytes = 48
 func (r *rowEncoder) sortFields() {
 	// Record each field's rank in the bit set r.presentRanks, and which field has that rank.
 	for i, s := range r.spans {
-		r.presentRanks[s.rank/64] |= 1 << (s.rank % 64)
-		r.spanIndexByRank[s.rank] = uint16(i)
+		if !s.isCustom {
+			r.presentRanks[s.rank/64] |= 1 << (s.rank % 64)
+			r.spanIndexByRank[s.rank] = uint16(i)
+		}
 	}
+	r.sortCustomFields()
+	custom := r.customFields
 	begin := r.spans[0].start
 	r.bytes = slices.Grow(r.bytes, shortFieldBytes)
 	r.scratch = append(r.scratch[:0], r.bytes[begin:len(r.bytes)+shortFieldBytes]...)
@@ -97,6 +107,9 @@ func (r *rowEncoder) sortFields() {
 	for word, set := range r.presentRanks {
 		for ; set != 0; set &= set - 1 {
 			rank := word*64 + bits.TrailingZeros64(set)
+			for ; len(custom) > 0 && int(custom[0].column.rank) <= rank; custom = custom[1:] {
+				at += r.copyFieldBack(custom[0].spanIndex, at)
+			}
 			i := int(r.spanIndexByRank[rank])
 			from, size := r.spans[i].start-begin, r.fieldEnd(i)-r.spans[i].start
 			// A copy of fixed size needs no call. The next field overwrites its surplus.
@@ -109,5 +122,14 @@ func (r *rowEncoder) sortFields() {
 			at += size
 		}
 	}
+	for _, field := range custom {
+		at += r.copyFieldBack(field.spanIndex, at)
+	}
 	clear(r.presentRanks)
+}
+
+// copyFieldBack copies field i from the unsorted row in scratch to an offset, and returns its size.
+func (r *rowEncoder) copyFieldBack(i, at int) int {
+	begin := r.spans[0].start
+	return copy(r.bytes[at:], r.scratch[r.spans[i].start-begin:r.fieldEnd(i)-begin])
 }

@@ -1,6 +1,8 @@
 package victorialogs
 
 import (
+	"bytes"
+	"fmt"
 	"maps"
 	"net"
 	"net/netip"
@@ -66,6 +68,43 @@ func TestRowsOfTheDictionaryAreInTheEnginesOrder(t *testing.T) {
 	}
 	if !maps.Equal(got, want) {
 		t.Errorf("fields: %v", got)
+	}
+}
+
+func TestRowsWithCustomNamesAreInTheEnginesOrder(t *testing.T) {
+	now := time.Now()
+	r := rowEncoder{node: "440106/n1", streams: newStreamAssigner()}
+	for row := range 2 * maxCustomColumns {
+		own := fmt.Sprint("rule.metadata.", row)
+		var e event.Event
+		e.Reset("alert", now)
+		for _, name := range []string{"zzz", own, "aaa", "rule.metadata.", "source.port", "A", own, "destination.port"} {
+			e.Str(e.Name(name), name)
+		}
+		r.reset(now, RetentionMin)
+		r.add(&e)
+
+		tags, rest := cutText(r.bytes[8:])
+		var names []string
+		for fields := rest[8+2:]; len(fields) > 0; {
+			var name, value []byte
+			name, fields = cutText(fields)
+			value, fields = cutText(fields)
+			names = append(names, string(name))
+			if string(name) == columnPart && (string(value) == partKnown || !bytes.Contains(tags, value)) {
+				t.Fatalf("row %d has the part %q, want that of its stream %q", row, value, tags)
+			}
+		}
+		want := []string{
+			"A", columnPart, "aaa", "destination.port", columnDataset, "fengsui.node", "rule.metadata.", own,
+			"source.port", "zzz",
+		}
+		if !slices.Equal(names, want) {
+			t.Fatalf("row %d has the names %q, want %q", row, names, want)
+		}
+	}
+	if len(r.customColumns) > maxCustomColumns+10 {
+		t.Errorf("the encoder remembers %d names, want about %d at most", len(r.customColumns), maxCustomColumns)
 	}
 }
 

@@ -2,16 +2,12 @@ package victorialogs
 
 import (
 	"encoding/binary"
-	"fmt"
-	"hash/crc32"
-	"slices"
 	"strconv"
 	"time"
 	"unicode/utf8"
 
 	"fengsui/capture/event"
 	"fengsui/capture/jsontext"
-	"fengsui/internal/strutil"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -55,8 +51,12 @@ type rowEncoder struct {
 	// that had the field.
 	lastRowWithField []uint32
 	rowNumber        uint32
-	customNames      []string    // this row's custom field names, which are those not predefined as an event.Name
-	spans            []fieldSpan // the fields of this row
+	customColumns    map[string]*customColumn
+	customFields     []customField       // this row's fields whose names are not predefined as an event.Name
+	customNameCount  int                 // also counts the fields for which the row had no space
+	nameHashSum      uint64              // identifies the set of this row's names
+	partByShape      map[rowShape]string // the streams of this request's rows with custom names
+	spans            []fieldSpan         // the fields of this row
 	known            *rankedNames
 	// presentRanks is the bit set of this row's predefined fields, by rank. The rank is the position of a field's name
 	// in sort order.
@@ -77,7 +77,10 @@ type rowEncoder struct {
 func (r *rowEncoder) reset(now time.Time, retention time.Duration) {
 	r.bytes = r.bytes[:0]
 	r.setClock(now, retention)
+	clear(r.partByShape)
 	if r.lastRowWithField == nil {
+		r.customColumns = map[string]*customColumn{}
+		r.partByShape = map[rowShape]string{}
 		r.lastRowWithField = make([]uint32, event.Names())
 		r.known = knownColumns()
 		r.presentRanks = make([]uint64, r.known.rankLimit/64+1)
@@ -125,7 +128,12 @@ func (r *rowEncoder) acceptsTime(nanos int64) bool {
 // add appends an event as a row.
 func (r *rowEncoder) add(e *event.Event) {
 	r.rowNumber++
-	r.customNames = r.customNames[:0]
+	if len(r.customColumns) > maxCustomColumns {
+		clear(r.customColumns)
+	}
+	r.customFields = r.customFields[:0]
+	r.customNameCount = 0
+	r.nameHashSum = 0
 	r.spans = r.spans[:0]
 	r.truncated = false
 	rowStart := len(r.bytes)
@@ -167,19 +175,17 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.addFields(e, rowStart)
 	r.addWords()
 	putTwoByteVarint(r.bytes[countOffset:], len(r.spans))
-	// Only predefined names have a rank, so only rows without custom names can be sorted here.
-	if len(r.customNames) == 0 {
-		r.sortFields()
-		return
+	if len(r.customFields) > 0 {
+		// A stream takes only a limited number of distinct field names. Choose a value for the tag "part" whose stream
+		// can still take this row's names. Then overwrite partKnown, which has the same length, in both the stream tags
+		// and the first field. Both begin with "part", whose value is at partOffset.
+		fields := r.bytes[countOffset+2:]
+		partTag := r.choosePart(e, fields)
+		tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
+		copy(tags[partOffset:], partTag)
+		copy(fields[partOffset:], partTag)
 	}
-	// A stream takes only a limited number of distinct field names. Choose a value for the tag "part" whose stream can
-	// still take this row's names. Then overwrite partKnown, which has the same length, in both the stream tags and the
-	// first field. Both begin with "part", whose value is at partOffset.
-	fields := r.bytes[countOffset+2:]
-	partTag := r.streams.part(e.Kind, e.Text(event.Sender), fields)
-	tags := r.bytes[streamStart+1:] // skips the byte that holds the number of tags
-	copy(tags[partOffset:], partTag)
-	copy(fields[partOffset:], partTag)
+	r.sortFields()
 }
 
 // putTwoByteVarint fills a two-byte placeholder with n as a varint. n must be below 2^14.
@@ -227,11 +233,12 @@ func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 	for i := 0; i < len(fields); {
 		f := &fields[i]
 		end := e.End(i) // the index after this field, or after the last item if it begins a list
-		if len(r.spans) >= fieldsMax || len(r.customNames) >= fieldsMax {
+		if len(r.spans) >= fieldsMax || r.customNameCount >= fieldsMax {
 			r.truncated = true
 			break
 		}
 		bytesBefore, spansBefore := len(r.bytes), len(r.spans)
+		customBefore, hashSumBefore := len(r.customFields), r.nameHashSum
 		// The event's own truncation flag is merged with the row's, and is written once at the end.
 		if f.Name() == event.EventTruncated {
 			r.truncated = r.truncated || string(e.AppendValue(nil, f)) == "true"
@@ -247,6 +254,8 @@ func (r *rowEncoder) addFields(e *event.Event, rowStart int) {
 		if len(r.bytes)-rowStart > rowBytesMax {
 			r.bytes = r.bytes[:bytesBefore]
 			r.spans = r.spans[:spansBefore]
+			r.customFields = r.customFields[:customBefore]
+			r.nameHashSum = hashSumBefore
 			r.truncated = true
 		}
 		i = end
@@ -266,36 +275,7 @@ func (r *rowEncoder) beginFieldOnce(e *event.Event, f *event.Field) bool {
 		r.beginField(&r.known.byName[n])
 		return true
 	}
-	name := e.NameOf(f)
-	if isReservedName(name) {
-		// The prefix keeps the field from colliding with a column of the event's header or of the engine.
-		name = reservedNamePrefix + name
-	}
-	if fullName := name; len(fullName) > nameBytesMax {
-		name = strutil.Truncate(fullName, nameBytesMax)
-		if slices.Contains(r.customNames, name) { // keep long names with a common prefix distinct
-			// The suffix takes 9 bytes: a tilde and 8 hex digits.
-			name = fmt.Sprintf("%s~%08x", strutil.Truncate(fullName, nameBytesMax-9), crc32.ChecksumIEEE([]byte(fullName)))
-		}
-	}
-	if slices.Contains(r.customNames, name) {
-		return false
-	}
-	r.customNames = append(r.customNames, name)
-	from := len(r.bytes)
-	r.bytes = appendText(r.bytes, name)
-	r.spans = append(r.spans, fieldSpan{start: from, valueStart: len(r.bytes)})
-	return true
-}
-
-// isReservedName reports whether a name belongs to the event's header or to the engine, whose own names begin with an
-// underscore.
-func isReservedName(name string) bool {
-	switch name {
-	case "", "@timestamp", columnDataset, columnSequence, columnSeverity, columnIngested:
-		return true
-	}
-	return name[0] == '_'
+	return r.beginCustomFieldOnce(e.NameOf(f))
 }
 
 // beginField writes a field's name.
@@ -305,6 +285,7 @@ func (r *rowEncoder) beginField(name *rankedName) {
 		start:      len(r.bytes),
 		valueStart: len(r.bytes) + len(name.encoded),
 	})
+	r.nameHashSum += name.hash
 	r.bytes = append(r.bytes, name.encoded...)
 }
 

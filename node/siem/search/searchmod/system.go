@@ -9,6 +9,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/search"
+	"fengsui/node/storage/victorialogs"
 )
 
 const (
@@ -37,5 +38,5 @@ func (m *Module) runSystemQuery(
 	ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {
 	limits := search.Limits{Deadline: wire.QueryTimeMax, Concurrent: maxSystemQueries, Rows: wire.QueryRowsMax, Range: maxSystemRange}
-	return m.runLimitedQuery(ctx, r, limits, " system", ask) // no account's name begins with a space
+	return m.runLimitedQuery(victorialogs.AllowLag(ctx), r, limits, " system", ask) // no account's name begins with a space
 }

@@ -52,7 +52,11 @@ func newBlockBuffer(writers *writerPool, age time.Duration) *blockBuffer {
 // add buffers the rows of a request. If a row is malformed, the rows before it stay buffered. If ordered is set, a full
 // block also flushes all other streams, so that the block does not get ahead of their older rows.
 func (b *blockBuffer) add(body []byte, ordered bool) error {
-	rows, err := b.splitRows(body)
+	list := rowLists.Get().(*[]measuredRow)
+	defer rowLists.Put(list)
+	rows, err := b.splitRows((*list)[:0], body)
+	*list = rows
+	defer clear(rows) // so that the list does not keep the body alive
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	if b.closed {
@@ -92,10 +96,10 @@ type measuredRow struct {
 	size          int // by the engine's estimate
 }
 
-// splitRows returns the rows of a request, up to the first one that is malformed.
-func (b *blockBuffer) splitRows(body []byte) ([]measuredRow, error) {
-	const usualRowBytes = 1000
-	rows := make([]measuredRow, 0, len(body)/usualRowBytes+1)
+var rowLists = sync.Pool{New: func() any { return new([]measuredRow) }}
+
+// splitRows appends the rows of a request, up to the first one that is malformed.
+func (b *blockBuffer) splitRows(rows []measuredRow, body []byte) ([]measuredRow, error) {
 	for len(body) > 0 {
 		tags, size, rest, ok := measureRow(body, len(b.writers.defaultMsg))
 		if !ok {
@@ -182,6 +186,17 @@ func (b *blockBuffer) beforeSearch() {
 	b.flushOldLocked(time.Now(), maxSearchLag)
 	b.mu.Unlock()
 	b.writers.finishWrites()
+}
+
+// isBusy reports whether so many rows wait that writing them in short blocks would be expensive.
+func (b *blockBuffer) isBusy() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	size := 0
+	for _, s := range b.streams {
+		size += s.size
+	}
+	return size >= blockBytes/2
 }
 
 // expire writes the rows that have waited long enough.

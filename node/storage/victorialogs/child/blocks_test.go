@@ -14,6 +14,8 @@ import (
 	"time"
 
 	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+
+	"fengsui/node/storage/victorialogs/cluster"
 )
 
 // partLog records what a blockBuffer stores.
@@ -262,4 +264,31 @@ func TestAFullBlockIsFlushedWithinTheBufferAgeOfItsFirstRow(t *testing.T) {
 			t.Errorf("got %d flushed rows, want 2", log.flushedRows)
 		}
 	})
+}
+
+func TestASearchThatMayLagSparesOnlyABusyEngine(t *testing.T) {
+	for _, test := range []struct {
+		mayLag          string
+		rowBytes, found int
+	}{
+		{mayLag: "1", rowBytes: 100, found: 1},
+		{mayLag: "1", rowBytes: blockBytes / 2, found: 0},
+		{mayLag: "", rowBytes: blockBytes / 2, found: 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			var log partLog
+			b := newBlockBuffer(newWriterPool(&log, "-", 2), BufferAge)
+			defer b.close()
+			if err := b.add(appendRow(nil, "flow", 1, test.rowBytes), false); err != nil {
+				t.Fatal(err)
+			}
+			<-time.After(maxSearchLag)
+			request := httptest.NewRequest(http.MethodPost, "/select/logsql/query", nil)
+			request.Header.Set(cluster.MayLagHeader, test.mayLag)
+			withBlocks(b, http.NotFoundHandler()).ServeHTTP(httptest.NewRecorder(), request)
+			if log.flushedRows != test.found {
+				t.Errorf("%+v: %d rows are searchable", test, log.flushedRows)
+			}
+		})
+	}
 }

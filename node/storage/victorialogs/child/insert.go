@@ -11,6 +11,8 @@ import (
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlinsert/insertutil"
 	"github.com/VictoriaMetrics/VictoriaLogs/app/vlstorage"
 	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+
+	"fengsui/node/storage/victorialogs/cluster"
 )
 
 // requestMax limits the body of an insert, as the engine (the embedded VictoriaLogs) does.
@@ -31,7 +33,9 @@ func withBlocks(blocks *blockBuffer, engine http.Handler) http.Handler {
 		case strings.HasPrefix(path, "/internal/force_"), strings.HasPrefix(path, "/internal/partition/"):
 			blocks.flush()
 		case strings.Contains(path, "/select/"):
-			blocks.beforeSearch()
+			if r.Header.Get(cluster.MayLagHeader) == "" || !blocks.isBusy() {
+				blocks.beforeSearch()
+			}
 		}
 		engine.ServeHTTP(w, r)
 	})

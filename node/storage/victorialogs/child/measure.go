@@ -3,7 +3,11 @@ package child
 import (
 	"encoding/binary"
 	"errors"
+	"slices"
 	"time"
+
+	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
+	"github.com/VictoriaMetrics/VictoriaMetrics/lib/bytesutil"
 )
 
 // These constants mirror the row encoding of VictoriaLogs, and its estimate of a row's size as JSON. An encoded row
@@ -61,8 +65,42 @@ func measureRow(src []byte, defaultMsgBytes int) (tags []byte, size int, rest []
 	return tags, size, rest, true
 }
 
+// decodeRow decodes the first row of src, which measureRow has accepted. The row refers to src. If it has no message,
+// defaultMsg becomes its first field. That keeps the fields sorted, whereas the engine would append the message.
+func decodeRow(row *logstorage.InsertRow, src []byte, defaultMsg string) (rest []byte) {
+	row.TenantID.AccountID = binary.BigEndian.Uint32(src)
+	row.TenantID.ProjectID = binary.BigEndian.Uint32(src[4:])
+	tags, rest, _ := cutText(src[tenantBytes:])
+	row.StreamTagsCanonical = bytesutil.ToUnsafeString(tags)
+	row.Timestamp = int64(binary.BigEndian.Uint64(rest))
+	count, n := binary.Uvarint(rest[timeBytes:])
+	rest = rest[timeBytes+n:]
+	fields := append(row.Fields[:0], logstorage.Field{Value: defaultMsg})
+	hasMessage := false
+	for range count {
+		var name, value []byte
+		name, rest, _ = cutText(rest)
+		value, rest, _ = cutText(rest)
+		if !hasMessage && (len(name) == 0 || string(name) == messageName) {
+			hasMessage = true
+			fields = slices.Delete(fields, 0, 1) // cheap, because the message mostly comes first
+		}
+		fields = append(fields, logstorage.Field{
+			Name:  bytesutil.ToUnsafeString(name),
+			Value: bytesutil.ToUnsafeString(value),
+		})
+	}
+	row.Fields = fields
+	return rest
+}
+
 // cutText splits off a length-prefixed value.
 func cutText(src []byte) (text, rest []byte, ok bool) {
+	// Most lengths take one byte.
+	if len(src) > 0 && src[0] < 0x80 && int(src[0]) < len(src) {
+		end := 1 + int(src[0])
+		return src[1:end], src[end:], true
+	}
 	size, n := binary.Uvarint(src)
 	if n <= 0 || size > uint64(len(src)-n) {
 		return nil, nil, false

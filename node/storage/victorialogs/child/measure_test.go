@@ -2,17 +2,18 @@ package child
 
 import (
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/VictoriaMetrics/VictoriaLogs/lib/logstorage"
 )
 
-// measureLikeTheEngine fails when measureRow and the engine disagree about src.
+// measureLikeTheEngine fails when measureRow or decodeRow disagrees with the engine about src.
 func measureLikeTheEngine(t *testing.T, src []byte) {
 	t.Helper()
 	var row logstorage.InsertRow
-	_, err := row.UnmarshalInplace(src)
+	wantRest, err := row.UnmarshalInplace(src)
 	tags, size, rest, ok := measureRow(src, len("-"))
 	if ok != (err == nil) {
 		t.Fatalf("%q: accepted %t, but the engine says %v", src, ok, err)
@@ -20,7 +21,14 @@ func measureLikeTheEngine(t *testing.T, src []byte) {
 	if !ok {
 		return
 	}
-	wantRest := (&writerPool{defaultMsg: "-"}).decodeRow(&row, src)
+	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
+		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: "-"})
+	}
+	var decoded logstorage.InsertRow
+	decodedRest := decodeRow(&decoded, src, "-")
+	if !slices.Equal(decoded.Marshal(nil), row.Marshal(nil)) || len(decodedRest) != len(wantRest) {
+		t.Fatalf("decodeRow(%q) = %+v, want %+v", src, decoded, row)
+	}
 	if want := logstorage.EstimatedJSONRowLen(row.Fields); size != want || string(tags) != row.StreamTagsCanonical ||
 		len(rest) != len(wantRest) {
 		t.Fatalf("%q: size %d, tags %q, %d bytes left; want %d, %q, %d", src, size, tags, len(rest), want,

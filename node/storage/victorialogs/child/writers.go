@@ -2,7 +2,6 @@ package child
 
 import (
 	"context"
-	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -53,7 +52,7 @@ func (p *writerPool) writeChunks(chunks [][]byte) {
 	var row logstorage.InsertRow
 	for _, chunk := range chunks {
 		for rest := chunk; len(rest) > 0; {
-			rest = p.decodeRow(&row, rest)
+			rest = decodeRow(&row, rest, p.defaultMsg)
 			rows.MustAddInsertRow(&row)
 		}
 		if cap(chunk) == chunkBytes {
@@ -61,19 +60,6 @@ func (p *writerPool) writeChunks(chunks [][]byte) {
 		}
 	}
 	p.storage.addRows(rows)
-}
-
-// decodeRow decodes the first row of src, which measureRow has accepted. If the row has no message, it inserts the
-// default message as the first field. That keeps the fields sorted, whereas the engine would append the message.
-func (p *writerPool) decodeRow(row *logstorage.InsertRow, src []byte) (rest []byte) {
-	rest, err := row.UnmarshalInplace(src)
-	if err != nil {
-		panic(err) // measureRow and the decoder disagree; the journal resends the rows after the restart
-	}
-	if !slices.ContainsFunc(row.Fields, func(f logstorage.Field) bool { return f.Name == messageName || f.Name == "" }) {
-		row.Fields = slices.Insert(row.Fields, 0, logstorage.Field{Value: p.defaultMsg})
-	}
-	return rest
 }
 
 // finishWrites returns when the rows of all earlier calls of startWrite are searchable.

@@ -20,6 +20,9 @@ import (
 // the form HOST:PORT/CLASS=SESSION. CLASS is events, logs or alerts, and SESSION is a session token.
 const NodesHeader = "Storage-Nodes"
 
+// MayLagHeader marks a search that need not see the rows that a busy embedded engine still buffers.
+const MayLagHeader = "May-Lag"
+
 // maxStatusBytes bounds a storage node's encoded Status, which may name every node that sends events to it.
 const maxStatusBytes = 1 << 20
 
