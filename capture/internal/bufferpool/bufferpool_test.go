@@ -7,7 +7,7 @@ func TestBuffersFitAndWasteLittle(t *testing.T) {
 		Put(make([]byte, n)) // mostly not the size of a class
 		buffer := Get(n)
 		if len(buffer) != 0 || cap(buffer) < n || cap(buffer) > n+n/4 {
-			t.Fatalf("Get(%d) has length %d and capacity %d, want 0 and up to a quarter more", n, len(buffer), cap(buffer))
+			t.Fatalf("Get(%d) has length %d and capacity %d, want 0 and a close fit", n, len(buffer), cap(buffer))
 		}
 		Put(append(buffer, 1))
 	}

@@ -13,8 +13,8 @@ import (
 )
 
 // Encode converts a detector's alert to a journal record, and returns the record's class, which sets its priority on
-// the way to the parent site. The record has the two parts of [alertcodec.EncodeParts], so that a site which forwards it can
-// leave out the parties.
+// the way to the parent site. The record has the two parts of [alertcodec.EncodeParts], so that a site which forwards
+// it can leave out the parties.
 func Encode(a *alert.Alert, origin identity.Site, node string, detected time.Time) (wire.Class, journal.Record, error) {
 	detection, parties := alertcodec.EncodeParts(a, origin, node, detected)
 	r := journal.Record{ID: a.ID, At: timeutil.ToNanos(a.Time), Level: ledgerLevel(a.Level()), Type: alertcodec.TypeAlert}

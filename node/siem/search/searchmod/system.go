@@ -38,5 +38,6 @@ func (m *Module) runSystemQuery(
 	ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {
 	limits := search.Limits{Deadline: wire.QueryTimeMax, Concurrent: maxSystemQueries, Rows: wire.QueryRowsMax, Range: maxSystemRange}
-	return m.runLimitedQuery(victorialogs.AllowLag(ctx), r, limits, " system", ask) // no account's name begins with a space
+	ctx = victorialogs.AllowLag(ctx)
+	return m.runLimitedQuery(ctx, r, limits, " system", ask) // no account's name begins with a space
 }
