@@ -1,6 +1,7 @@
 package alertcodec
 
 import (
+	"encoding/binary"
 	"net/netip"
 	"slices"
 	"strings"
@@ -43,24 +44,24 @@ func ToWhole(a *alert.Alert, origin identity.Site, node string, detected time.Ti
 //
 // It writes the same bytes as proto.Marshal would, without first building the messages and their labels.
 func EncodeParts(a *alert.Alert, origin identity.Site, node string, detected time.Time) (detection, parties []byte) {
-	e := partEncoders.Get().(*partEncoder)
-	defer partEncoders.Put(e)
-	e.selectLabels(a.Metadata)
-	e.bytes = e.bytes[:0]
-	e.addDetection(a, origin, node, detected)
-	size := len(e.bytes)
-	e.addParties(a)
-	clear(e.labels)
-	both := slices.Clone(e.bytes)
+	buffers := partBufferPool.Get().(*partBuffers)
+	defer partBufferPool.Put(buffers)
+	labels := selectLabels(buffers.labels[:0], a.Metadata)
+	b := appendDetection(buffers.bytes[:0], a, labels, origin, node, detected)
+	size := len(b)
+	b = appendParties(b, a, labels)
+	clear(labels)
+	*buffers = partBuffers{b, labels}
+	both := slices.Clone(b)
 	return both[:size:size], slices.Clip(both[size:])
 }
 
-// partEncoder holds the buffers of EncodeParts. Its methods name fields by their numbers in alert.proto, and leave out
-// zero values.
-type partEncoder struct {
+type partBuffers struct {
 	bytes  []byte
 	labels []labelValues
 }
+
+var partBufferPool = sync.Pool{New: func() any { return &partBuffers{} }}
 
 type labelValues struct {
 	key     string
@@ -68,74 +69,81 @@ type labelValues struct {
 	isParty bool
 }
 
-var partEncoders = sync.Pool{New: func() any { return &partEncoder{} }}
-
-// selectLabels sorts the metadata. Each value becomes a label. The two parts together hold at most wire.AlertLabelsMax
-// labels, and any further ones are dropped.
-func (e *partEncoder) selectLabels(metadata map[string][]string) {
-	e.labels = e.labels[:0]
-	for key, values := range metadata {
-		e.labels = append(e.labels, labelValues{key, values, slices.Contains(partyLabels, key)})
+// selectLabels fills the empty list labels with the sorted metadata. Each value becomes a label. The two parts together
+// hold at most wire.AlertLabelsMax labels, and any further ones are dropped.
+func selectLabels(labels []labelValues, metadata map[string][]string) []labelValues {
+	const usualKeys = 32 // these fit on the stack
+	keys := make([]string, 0, usualKeys)
+	for key := range metadata {
+		keys = append(keys, key)
 	}
-	slices.SortFunc(e.labels, func(a, b labelValues) int { return compareLabelKeys(a.key, b.key) })
+	slices.SortFunc(keys, compareLabelKeys)
 	space := wire.AlertLabelsMax
-	for i := range e.labels {
-		label := &e.labels[i]
-		label.values = label.values[:min(len(label.values), space)]
-		space -= len(label.values)
+	for _, key := range keys {
+		values := metadata[key]
+		values = values[:min(len(values), space)]
+		space -= len(values)
+		labels = append(labels, labelValues{key, values, slices.Contains(partyLabels, key)})
 	}
+	return labels
 }
 
-func (e *partEncoder) addDetection(a *alert.Alert, origin identity.Site, node string, detected time.Time) {
-	e.addBytes(1, a.ID[:])
-	e.addNumber(2, uint64(timeutil.ToNanos(a.Time)))
-	e.addText(3, a.Detector)
-	e.addText(11, a.Proto)
-	e.addText(12, a.AppProto)
-	e.addText(15, a.Action)
-	e.addNumber(16, uint64(a.GID))
-	e.addNumber(17, uint64(a.SID))
-	e.addNumber(18, uint64(a.Rev))
-	e.addText(19, a.Msg)
-	e.addText(20, a.Class)
-	e.addNumber(21, uint64(uint32(max(a.Severity, 0))))
-	e.addLabels(false /* ofParties */)
-	e.addNumber(28, a.Count)
-	e.addNumber(29, uint64(timeutil.ToNanos(a.First)))
-	e.addNumber(30, uint64(timeutil.ToNanos(a.Last)))
-	e.addText(32, origin.String())
-	e.addText(33, node)
-	e.addNumber(36, uint64(a.Level()))
-	e.addNumber(39, uint64(timeutil.ToNanos(detected)))
-	e.addText(40, a.Rule)
-	e.addNumbers(42, a.Events[:min(len(a.Events), wire.AlertEventsMax)])
+// appendDetection names the fields by their numbers in alert.proto, as appendParties does. Zero values are left out.
+func appendDetection(
+	b []byte, a *alert.Alert, labels []labelValues, origin identity.Site, node string, detected time.Time,
+) []byte {
+	b = appendBytes(b, 1, a.ID[:])
+	b = appendNumber(b, 2, uint64(timeutil.ToNanos(a.Time)))
+	b = appendText(b, 3, a.Detector)
+	b = appendText(b, 11, a.Proto)
+	b = appendText(b, 12, a.AppProto)
+	b = appendText(b, 15, a.Action)
+	b = appendNumber(b, 16, uint64(a.GID))
+	b = appendNumber(b, 17, uint64(a.SID))
+	b = appendNumber(b, 18, uint64(a.Rev))
+	b = appendText(b, 19, a.Msg)
+	b = appendText(b, 20, a.Class)
+	b = appendNumber(b, 21, uint64(uint32(max(a.Severity, 0))))
+	b = appendLabels(b, labels, false /* ofParties */)
+	b = appendNumber(b, 28, a.Count)
+	b = appendNumber(b, 29, uint64(timeutil.ToNanos(a.First)))
+	b = appendNumber(b, 30, uint64(timeutil.ToNanos(a.Last)))
+	b = appendText(b, 32, origin.String())
+	b = appendText(b, 33, node)
+	b = appendNumber(b, 36, uint64(a.Level()))
+	b = appendNumber(b, 39, uint64(timeutil.ToNanos(detected)))
+	b = appendText(b, 40, a.Rule)
+	b = appendNumbers(b, 42, a.Events[:min(len(a.Events), wire.AlertEventsMax)])
+	return b
 }
 
-func (e *partEncoder) addParties(a *alert.Alert) {
-	e.addNumber(4, a.FlowID)
-	e.addAddress(7, a.Src.Addr().Unmap())
-	e.addNumber(8, uint64(a.Src.Port()))
-	e.addAddress(9, a.Dst.Addr().Unmap())
-	e.addNumber(10, uint64(a.Dst.Port()))
-	e.addLabels(true /* ofParties */)
-	e.addText(35, a.Indicator)
-	e.addText(41, a.Entity)
-	e.addText(43, a.Line)
+func appendParties(b []byte, a *alert.Alert, labels []labelValues) []byte {
+	b = appendNumber(b, 4, a.FlowID)
+	b = appendAddress(b, 7, a.Src.Addr().Unmap())
+	b = appendNumber(b, 8, uint64(a.Src.Port()))
+	b = appendAddress(b, 9, a.Dst.Addr().Unmap())
+	b = appendNumber(b, 10, uint64(a.Dst.Port()))
+	b = appendLabels(b, labels, true /* ofParties */)
+	b = appendText(b, 35, a.Indicator)
+	b = appendText(b, 41, a.Entity)
+	b = appendText(b, 43, a.Line)
+	return b
 }
 
-func (e *partEncoder) addLabels(ofParties bool) {
-	for _, label := range e.labels {
+func appendLabels(b []byte, labels []labelValues, ofParties bool) []byte {
+	for _, label := range labels {
 		if label.isParty != ofParties {
 			continue
 		}
 		key := wireText(label.key)
 		for _, value := range label.values {
 			value = wireText(value)
-			e.beginBytes(22, measureLabelText(key)+measureLabelText(value))
-			e.addValidText(1, key)
-			e.addValidText(2, value)
+			b = appendLength(b, 22, measureLabelText(key)+measureLabelText(value))
+			b = appendValidText(b, 1, key)
+			b = appendValidText(b, 2, value)
 		}
 	}
+	return b
 }
 
 // measureLabelText returns the encoded size of a label's key or value, whose tags take one byte.
@@ -146,53 +154,56 @@ func measureLabelText(text string) int {
 	return 1 + protowire.SizeBytes(len(text))
 }
 
-func (e *partEncoder) addNumber(field protowire.Number, value uint64) {
-	if value != 0 {
-		e.bytes = protowire.AppendTag(e.bytes, field, protowire.VarintType)
-		e.bytes = protowire.AppendVarint(e.bytes, value)
+func appendNumber(b []byte, field protowire.Number, value uint64) []byte {
+	if value == 0 {
+		return b
 	}
+	b = binary.AppendUvarint(b, protowire.EncodeTag(field, protowire.VarintType))
+	return binary.AppendUvarint(b, value)
 }
 
-func (e *partEncoder) addNumbers(field protowire.Number, values []uint64) {
+func appendNumbers(b []byte, field protowire.Number, values []uint64) []byte {
 	if len(values) == 0 {
-		return
+		return b
 	}
 	size := 0
 	for _, value := range values {
 		size += protowire.SizeVarint(value)
 	}
-	e.beginBytes(field, size)
+	b = appendLength(b, field, size)
 	for _, value := range values {
-		e.bytes = protowire.AppendVarint(e.bytes, value)
+		b = binary.AppendUvarint(b, value)
 	}
+	return b
 }
 
-func (e *partEncoder) addAddress(field protowire.Number, address netip.Addr) {
-	if address.IsValid() {
-		full := address.As16()
-		e.addBytes(field, full[len(full)-address.BitLen()/8:])
+func appendAddress(b []byte, field protowire.Number, address netip.Addr) []byte {
+	if !address.IsValid() {
+		return b
 	}
+	full := address.As16()
+	return appendBytes(b, field, full[len(full)-address.BitLen()/8:])
 }
 
-func (e *partEncoder) addText(field protowire.Number, text string) {
-	e.addValidText(field, wireText(text))
+func appendText(b []byte, field protowire.Number, text string) []byte {
+	return appendValidText(b, field, wireText(text))
 }
 
-func (e *partEncoder) addValidText(field protowire.Number, text string) {
-	if text != "" {
-		e.beginBytes(field, len(text))
-		e.bytes = append(e.bytes, text...)
+func appendValidText(b []byte, field protowire.Number, text string) []byte {
+	if text == "" {
+		return b
 	}
+	return append(appendLength(b, field, len(text)), text...)
 }
 
-func (e *partEncoder) addBytes(field protowire.Number, value []byte) {
-	e.beginBytes(field, len(value))
-	e.bytes = append(e.bytes, value...)
+func appendBytes(b []byte, field protowire.Number, value []byte) []byte {
+	return append(appendLength(b, field, len(value)), value...)
 }
 
-func (e *partEncoder) beginBytes(field protowire.Number, size int) {
-	e.bytes = protowire.AppendTag(e.bytes, field, protowire.BytesType)
-	e.bytes = protowire.AppendVarint(e.bytes, uint64(size))
+// appendLength begins a field whose value has a length.
+func appendLength(b []byte, field protowire.Number, size int) []byte {
+	b = binary.AppendUvarint(b, protowire.EncodeTag(field, protowire.BytesType))
+	return binary.AppendUvarint(b, uint64(size))
 }
 
 // compareLabelKeys orders the labels that the origin site adds ("fengsui_...") before all others. They are then kept
