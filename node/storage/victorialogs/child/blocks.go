@@ -203,6 +203,9 @@ func (b *blockBuffer) isBusy() bool {
 func (b *blockBuffer) expire() {
 	b.writeDueRows()
 	b.writers.finishWrites()
+	if !b.isBusy() {
+		b.writers.releaseBuffers()
+	}
 }
 
 // writeDueRows also sets the timer for the other rows.

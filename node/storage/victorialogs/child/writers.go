@@ -27,6 +27,9 @@ type writerPool struct {
 	size       int64
 	slots      *semaphore.Weighted
 	chunks     sync.Pool // *[chunkBytes]byte
+	// idleRows holds the buffers of idle writers. The engine's own pool loses them whenever a writer changes cores, and
+	// growing one again makes five times its size in garbage.
+	idleRows chan *logstorage.LogRows
 
 	flushMu    sync.Mutex
 	needsFlush atomic.Bool
@@ -34,6 +37,7 @@ type writerPool struct {
 
 func newWriterPool(storage rowStorage, defaultMsg string, size int) *writerPool {
 	p := &writerPool{storage: storage, defaultMsg: defaultMsg, size: int64(size), slots: semaphore.NewWeighted(int64(size))}
+	p.idleRows = make(chan *logstorage.LogRows, size)
 	p.chunks.New = func() any { return new([chunkBytes]byte) }
 	return p
 }
@@ -47,8 +51,7 @@ func (p *writerPool) startWrite(chunks [][]byte) {
 
 func (p *writerPool) writeChunks(chunks [][]byte) {
 	defer p.slots.Release(1)
-	rows := logstorage.GetLogRows(nil, nil, nil, nil, p.defaultMsg)
-	defer logstorage.PutLogRows(rows)
+	rows := p.takeRows()
 	var row logstorage.InsertRow
 	for _, chunk := range chunks {
 		for rest := chunk; len(rest) > 0; {
@@ -60,6 +63,29 @@ func (p *writerPool) writeChunks(chunks [][]byte) {
 		}
 	}
 	p.storage.addRows(rows)
+	rows.ResetKeepSettings()
+	p.idleRows <- rows // never blocks, because there are no more buffers than writers
+}
+
+func (p *writerPool) takeRows() *logstorage.LogRows {
+	select {
+	case rows := <-p.idleRows:
+		return rows
+	default:
+		return logstorage.GetLogRows(nil, nil, nil, nil, p.defaultMsg)
+	}
+}
+
+// releaseBuffers leaves the buffers of idle writers to the garbage collector.
+func (p *writerPool) releaseBuffers() {
+	for {
+		select {
+		case rows := <-p.idleRows:
+			logstorage.PutLogRows(rows)
+		default:
+			return
+		}
+	}
 }
 
 // finishWrites returns when the rows of all earlier calls of startWrite are searchable.
