@@ -26,18 +26,22 @@ func maySetGCPace(cfg *config.Config) bool {
 	return cfg.Governor.Memory == 0 && os.Getenv("GOGC") == ""
 }
 
-// installStartupGCPace packs the built-in rules densely, which saves a fifth of an idle node's memory. Larger rule sets
-// are compiled at Go's usual pace, because they delay the first packet.
-func installStartupGCPace() {
-	usual := gctune.Pace{Percent: 100}
-	gctune.Adaptive{Quiet: usual, Busy: usual, DenseBelowBytes: 32 << 20}.Install()
+// openDensely is like [Open], but packs the built-in rules densely, which saves a fifth of an idle node's memory.
+// Larger rule sets are compiled at Go's usual pace, because they delay the first packet.
+func openDensely(cfg *config.Config, opt Options) (*Node, error) {
+	if opt.Process != nil && maySetGCPace(cfg) {
+		usual := gctune.Pace{Percent: 100}
+		stop := gctune.Adaptive{Quiet: usual, Busy: usual, DenseBelowBytes: 32 << 20}.InstallUntilStopped()
+		defer stop()
+	}
+	return Open(cfg, opt)
 }
 
 // tuneMemory sets the pace of the garbage collector. It then releases the memory that was needed only during startup,
 // which includes the first election and the replay of the log, and later that of each flood.
 func (n *Node) tuneMemory(ctx context.Context) error {
 	if maySetGCPace(n.Config) {
-		n.chooseGCPace().Install()
+		n.installGCPace.Do(n.chooseGCPace().Install)
 	}
 	shrink := resident.RunInBackground(resident.Shrink)
 	if task.Sleep(ctx, 5*time.Second) {

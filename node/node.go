@@ -74,6 +74,8 @@ type Node struct {
 	reloading sync.Mutex
 	console   atomic.Pointer[console.Server] // nil when not configured
 
+	installGCPace sync.Once
+
 	// The modules that status and reload use.
 	mesh      *mesh.Mesh // joins the nodes of the site
 	storage   *storagemod.Module
@@ -96,10 +98,7 @@ type Node struct {
 // Run runs the node in cfg.Data until ctx ends, then shuts it down in order and returns any error from the shutdown. If
 // it returns earlier, the error says why the node could not start or continue; no accepted data is lost in that case.
 func Run(ctx context.Context, cfg config.Config, opt Options) error {
-	if opt.Process != nil && maySetGCPace(&cfg) {
-		installStartupGCPace()
-	}
-	n, err := Open(&cfg, opt)
+	n, err := openDensely(&cfg, opt)
 	if err != nil {
 		return explainError(&cfg, errors.Join(err, n.Stop()))
 	}

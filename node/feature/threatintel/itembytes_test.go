@@ -10,7 +10,7 @@ import (
 func TestTheMemoryBudgetCoversTheIndicators(t *testing.T) {
 	s := newSite(t)
 	limitstest.CheckItemBytes(t, limits.IntelMemory, func() int64 {
-		s.take("a", names(0, 3*limitstest.Items), true)
+		s.take("a", names(0, 6*limitstest.Items), true)
 		used, _ := s.Memory()
 		return used
 	})

@@ -5,6 +5,6 @@
 // a minimum number of bytes of garbage, until the percentage allows more. A node (the long-running server) is idle most
 // of the time, so its allowance also grows and shrinks with its allocation rate.
 //
-// The setting is global to the process. The last one installed applies, and the runtime's finalizer goroutine
+// The setting is global to the process. Only one may be installed at a time, and the runtime's finalizer goroutine
 // recomputes it after each collection.
 package gctune

@@ -44,40 +44,45 @@ const targetInterval = 15 * time.Second
 
 // gcSentinel is an unreferenced object whose finalizer runs after the next collection.
 type gcSentinel struct {
-	pace       Adaptive
-	generation int // of its pace
-	began      time.Time
-	allocated  uint64 // total bytes that the process had allocated at began
-	events     uint64 // the result of CountEvents at began
+	pace      Adaptive
+	installed *installation
+	began     time.Time
+	allocated uint64 // total bytes that the process had allocated at began
+	events    uint64 // the result of CountEvents at began
 }
 
-// current counts the installed paces, so that the sentinels of a replaced one stop.
-var current struct {
-	sync.Mutex
-	generation int
+// installation is shared by the sentinels of one call of Install.
+type installation struct {
 	fixedLimit int64 // the memory limit that the operator has set, or else the largest number
+
+	mu        sync.Mutex
+	isStopped bool
+}
+
+func (in *installation) stop() {
+	in.mu.Lock()
+	defer in.mu.Unlock()
+	in.isStopped = true
 }
 
 // Install applies p to the process's garbage collector from now on.
 func (p Pace) Install() { Adaptive{Quiet: p, Busy: p}.Install() }
 
 // Install applies a to the process's garbage collector from now on.
-func (a Adaptive) Install() {
-	current.Lock()
-	if current.generation == 0 {
-		current.fixedLimit = debug.SetMemoryLimit(-1)
-	}
-	current.generation++
-	first := &gcSentinel{pace: a, generation: current.generation}
-	current.Unlock()
+func (a Adaptive) Install() { a.InstallUntilStopped() }
+
+// InstallUntilStopped is like Install. After stop, the last setting stays until another pace is installed.
+func (a Adaptive) InstallUntilStopped() (stop func()) {
+	first := &gcSentinel{pace: a, installed: &installation{fixedLimit: debug.SetMemoryLimit(-1)}}
 	first.afterCollection()
+	return first.installed.stop
 }
 
 // afterCollection sets the GC percentage for the next collection, and creates the next sentinel.
 func (s *gcSentinel) afterCollection() {
-	current.Lock()
-	defer current.Unlock()
-	if s.generation != current.generation {
+	s.installed.mu.Lock()
+	defer s.installed.mu.Unlock()
+	if s.installed.isStopped {
 		return
 	}
 	heap := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/heap/allocs:bytes"}, {Name: "/gc/scan/globals:bytes"}}
@@ -87,7 +92,7 @@ func (s *gcSentinel) afterCollection() {
 	percent := s.pace.percent(liveBytes, cycleAllocated, next.began.Sub(s.began))
 	debug.SetGCPercent(discountGlobals(percent, liveBytes, heap[2].Value.Uint64()))
 	if s.pace.MaxHeapBytes > 0 {
-		debug.SetMemoryLimit(min(s.pace.chooseMemoryLimit(liveBytes, readOverheadBytes()), current.fixedLimit))
+		debug.SetMemoryLimit(min(s.pace.chooseMemoryLimit(liveBytes, readOverheadBytes()), s.installed.fixedLimit))
 	}
 	runtime.SetFinalizer(next, (*gcSentinel).afterCollection)
 }
@@ -123,7 +128,7 @@ func discountGlobals(percent int, live, globals uint64) int {
 
 // beginCycle returns the sentinel of the next cycle, and the allocations of this cycle that count.
 func (s *gcSentinel) beginCycle(totalAllocated uint64) (next *gcSentinel, cycleAllocated uint64) {
-	next = &gcSentinel{pace: s.pace, generation: s.generation, began: time.Now(), allocated: totalAllocated}
+	next = &gcSentinel{pace: s.pace, installed: s.installed, began: time.Now(), allocated: totalAllocated}
 	cycleAllocated = next.allocated - s.allocated
 	if s.pace.CountEvents != nil {
 		next.events = s.pace.CountEvents()

@@ -88,10 +88,11 @@ func TestOnlyASmallHeapIsKeptDense(t *testing.T) {
 	}
 }
 
-func TestAReplacedPaceNoLongerApplies(t *testing.T) {
+func TestAStoppedPaceNoLongerApplies(t *testing.T) {
 	defer debug.SetGCPercent(debug.SetGCPercent(123))
-	replaced := gcSentinel{pace: Adaptive{DenseBelowBytes: 1 << 40}, generation: current.generation - 1}
-	replaced.afterCollection()
+	sentinel := gcSentinel{pace: Adaptive{DenseBelowBytes: 1 << 40}, installed: &installation{}}
+	sentinel.installed.stop()
+	sentinel.afterCollection()
 	if got := debug.SetGCPercent(123); got != 123 {
 		t.Errorf("the percentage is %d, want it unchanged at 123", got)
 	}
