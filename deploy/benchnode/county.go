@@ -131,7 +131,9 @@ func sendLinesEverySecond(ctx context.Context, seconds int) error {
 // watchMemory prints the peak of the memory that the kernel cannot take back. It fails if the node ends.
 func (n *node) watchMemory(ctx context.Context, seconds int) (samples []sample, err error) {
 	var peak int64
-	for second := 1; second <= seconds && task.Sleep(ctx, time.Second); second++ {
+	began := time.Now()
+	for second := 1; second <= seconds && ctx.Err() == nil; second++ {
+		task.Sleep(ctx, time.Until(began.Add(time.Duration(second)*time.Second)))
 		select {
 		case <-n.ended:
 			return nil, n.failure(fmt.Errorf("the node has ended after %d s", second))
