@@ -19,11 +19,12 @@ const (
 )
 
 // QueryAsSystem runs a query for a background job that keeps to a budget of its own. It takes no share of a user's limits.
+// The job must repeat its query later, because a busy store may leave out the events of the last seconds.
 func (m *Module) QueryAsSystem(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
-	return m.runSystemQuery(ctx, r, m.Ask)
+	return m.runSystemQuery(victorialogs.AllowLag(ctx), r, m.Ask)
 }
 
-// QueryIndicators is like QueryAsSystem, but does not look in traffic for accounts and passwords that equal the values.
+// QueryIndicators has the limits of QueryAsSystem. It does not look in traffic for accounts and passwords that equal the values.
 // Each such encrypted form makes the store read about one block in a thousand in vain.
 func (m *Module) QueryIndicators(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
 	return m.runSystemQuery(ctx, r, func(ctx context.Context, q *wire.Query) (*query.Answer, error) {
@@ -38,6 +39,5 @@ func (m *Module) runSystemQuery(
 	ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {
 	limits := search.Limits{Deadline: wire.QueryTimeMax, Concurrent: maxSystemQueries, Rows: wire.QueryRowsMax, Range: maxSystemRange}
-	ctx = victorialogs.AllowLag(ctx)
 	return m.runLimitedQuery(ctx, r, limits, " system", ask) // no account's name begins with a space
 }
