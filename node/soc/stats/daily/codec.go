@@ -284,10 +284,12 @@ func decodeAttacks(data []byte, visit func(*Attack)) error {
 	return d.err
 }
 
-func decodeGroups(data []byte) (base Totals, groups []group, err error) {
+// decodeGroups leaves space for spare further groups.
+func decodeGroups(data []byte, spare int) (base Totals, groups []group, err error) {
 	d := newDecoder(data)
 	base = d.readTotals()
-	groups = make([]group, min(d.readLength(), maxUrgentGroups))
+	count := min(d.readLength(), maxUrgentGroups)
+	groups = make([]group, count, min(count+spare, maxUrgentGroups))
 	for i := range groups {
 		g := &groups[i]
 		d.readAttack(&g.Attack)

@@ -27,12 +27,12 @@ func newSampleDay() (Totals, []group) {
 func TestADayIsReadAsItWasWrittenOrNotAtAll(t *testing.T) {
 	totals, groups := newSampleDay()
 	data := encodeGroups(&totals, groups)
-	gotTotals, gotGroups, err := decodeGroups(data)
+	gotTotals, gotGroups, err := decodeGroups(data, 0)
 	if err != nil || !reflect.DeepEqual(gotTotals, totals) || !slices.Equal(gotGroups, groups) {
 		t.Errorf("got %+v, %+v, %v; want %+v, %+v", gotTotals, gotGroups, err, totals, groups)
 	}
 	for size := range data {
-		if _, _, err := decodeGroups(data[:size]); err == nil {
+		if _, _, err := decodeGroups(data[:size], 0); err == nil {
 			t.Errorf("got no error for %d of %d bytes, want one", size, len(data))
 		}
 	}
@@ -42,7 +42,7 @@ func FuzzDecodeGroups(f *testing.F) {
 	totals, groups := newSampleDay()
 	f.Add(encodeGroups(&totals, groups))
 	f.Fuzz(func(t *testing.T, data []byte) {
-		base, groups, err := decodeGroups(data)
+		base, groups, err := decodeGroups(data, 0)
 		if err != nil {
 			return
 		}

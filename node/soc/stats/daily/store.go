@@ -130,8 +130,8 @@ func addChunks(chunks map[string]chunk, value string, key SiteDay, data []byte) 
 	}
 }
 
-// loadTally returns a stored day, or an empty one.
-func (s *store) loadTally(key SiteDay) (*tally, error) {
+// loadTally returns a stored day, or an empty one. It leaves space for spare further groups.
+func (s *store) loadTally(key SiteDay, spare int) (*tally, error) {
 	data, err := s.readValues(key, totalsValue, attacksValue, groupsValue)
 	if err != nil {
 		return nil, err
@@ -139,7 +139,7 @@ func (s *store) loadTally(key SiteDay) (*tally, error) {
 	attacks, groups := data[attacksValue], data[groupsValue]
 	t := &tally{SiteDay: key, storedBytes: listBytes{Attacks: measureStored(attacks), Groups: measureStored(groups)}}
 	if groups != nil {
-		t.base, t.groups, err = decodeGroups(groups)
+		t.base, t.groups, err = decodeGroups(groups, spare)
 		return t, err
 	}
 	if data[totalsValue] == nil {

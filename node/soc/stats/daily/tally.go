@@ -28,23 +28,33 @@ type tally struct {
 
 	storedStreams map[Stream]sequenceRange // as they were loaded, so that alerts may be added in any order
 	storedBytes   listBytes
-	groupIndex    map[triage.Digest]int
 	categoryIndex map[AlertKey]int
 	hourIndex     map[AlertKey]int
 }
 
-// buildIndexes prepares the tally for up to newGroups further groups.
-func (t *tally) buildIndexes(newGroups int) {
-	t.groups = slices.Grow(t.groups, min(newGroups, maxUrgentGroups-len(t.groups)))
+func (t *tally) buildIndexes() {
 	t.storedStreams = t.base.streams
 	t.base.streams = map[Stream]sequenceRange{}
 	maps.Copy(t.base.streams, t.storedStreams)
-	t.groupIndex = make(map[triage.Digest]int, cap(t.groups))
-	for i := range t.groups {
-		t.groupIndex[t.groups[i].digest] = i
-	}
 	t.categoryIndex = indexCounts(t.base.ByCategory)
 	t.hourIndex = indexCounts(t.base.ByHour)
+}
+
+// groupIndex holds the positions of some groups in a tally, or notStored. An index of all would be a fifth of its size.
+type groupIndex map[triage.Digest]int
+
+const notStored = -1
+
+// locateGroups sets the positions of the groups that an index names, and makes space for the others.
+func (t *tally) locateGroups(index groupIndex) {
+	missing := len(index)
+	for i := range t.groups {
+		if _, isWanted := index[t.groups[i].digest]; isWanted {
+			index[t.groups[i].digest] = i
+			missing--
+		}
+	}
+	t.groups = slices.Grow(t.groups, max(min(missing, maxUrgentGroups-len(t.groups)), 0))
 }
 
 func indexCounts(counts []AlertCount) map[AlertKey]int {
@@ -86,10 +96,10 @@ func incrementCount(counts *[]AlertCount, index map[AlertKey]int, key AlertKey) 
 	(*counts)[i].Count++
 }
 
-func (t *tally) groupAlert(a *countedAlert) {
+func (t *tally) groupAlert(a *countedAlert, index groupIndex) {
 	t.base.HasDetections = t.base.HasDetections || !a.isAboutPlatform
 	part := &a.group
-	if i, found := t.groupIndex[part.digest]; found {
+	if i := index[part.digest]; i != notStored {
 		t.groups[i].merge(part)
 		return
 	}
@@ -102,7 +112,7 @@ func (t *tally) groupAlert(a *countedAlert) {
 		t.base.Hits += part.Hits
 		return
 	}
-	t.groupIndex[part.digest] = len(t.groups)
+	index[part.digest] = len(t.groups)
 	t.groups = append(t.groups, *part)
 }
 

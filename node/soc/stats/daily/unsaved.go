@@ -25,6 +25,16 @@ type alertRun struct {
 // alertsPerChunk keeps a run from copying its alerts as it grows.
 const alertsPerChunk = 1024
 
+func (r *alertRun) eachAlert(yield func(*countedAlert) bool) {
+	for _, chunk := range r.chunks {
+		for i := range chunk {
+			if !yield(&chunk[i]) {
+				return
+			}
+		}
+	}
+}
+
 // extend reads further alerts, up to a limit.
 func (r *alertRun) extend(ctx context.Context, ledger Ledger, backward bool, limit int) error {
 	portion, err := ledger.ReadPortion(ctx, r.Next, backward, limit, func(a Alert) {

@@ -90,54 +90,51 @@ func (v *View) readBack(ctx context.Context) error {
 // addAlerts counts alerts and their groups.
 func (v *View) addAlerts(run *alertRun) error {
 	v.progress.addLosses(run.Gaps)
-	newGroups := map[SiteDay]int{}
-	for _, chunk := range run.chunks {
-		for i := range chunk {
-			newGroups[SiteDay{Site: chunk[i].site, Day: chunk[i].groupDay}]++
+	indexes := map[SiteDay]groupIndex{}
+	for a := range run.eachAlert {
+		key := SiteDay{Site: a.site, Day: a.groupDay}
+		if indexes[key] == nil {
+			indexes[key] = groupIndex{}
 		}
+		indexes[key][a.group.digest] = notStored
 	}
-	for _, chunk := range run.chunks {
-		for i := range chunk {
-			if err := v.addAlert(&chunk[i], newGroups); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-func (v *View) addAlert(a *countedAlert, newGroups map[SiteDay]int) error {
-	t, err := v.openTally(SiteDay{Site: a.site, Day: a.day}, newGroups)
-	if err != nil {
-		return err
-	}
-	isNew := t.admitAlert(a)
-	if isNew {
-		t.countAlert(a)
-	}
-	if a.groupDay != a.day {
-		t, err = v.openTally(SiteDay{Site: a.site, Day: a.groupDay}, newGroups)
+	for key, index := range indexes {
+		t, err := v.openTally(key, len(index))
 		if err != nil {
 			return err
 		}
-		isNew = t.admitAlert(a)
+		t.locateGroups(index)
 	}
-	if isNew {
-		t.groupAlert(a)
+	for a := range run.eachAlert {
+		t, err := v.openTally(SiteDay{Site: a.site, Day: a.day}, 0)
+		if err != nil {
+			return err
+		}
+		isNew := t.admitAlert(a)
+		if isNew {
+			t.countAlert(a)
+		}
+		if a.groupDay != a.day {
+			t = v.tallies[SiteDay{Site: a.site, Day: a.groupDay}]
+			isNew = t.admitAlert(a)
+		}
+		if isNew {
+			t.groupAlert(a, indexes[t.SiteDay])
+		}
 	}
 	return nil
 }
 
-// openTally returns a day for changing it. newGroups says how many groups each day may gain.
-func (v *View) openTally(key SiteDay, newGroups map[SiteDay]int) (*tally, error) {
+// openTally returns a day for changing it. If that has to be loaded, it gets space for spare further groups.
+func (v *View) openTally(key SiteDay, spare int) (*tally, error) {
 	if t := v.tallies[key]; t != nil {
 		return t, nil
 	}
-	t, err := v.store.loadTally(key)
+	t, err := v.store.loadTally(key, spare)
 	if err != nil {
 		return nil, err
 	}
-	t.buildIndexes(newGroups[key])
+	t.buildIndexes()
 	v.tallies[key] = t
 	v.progress.addSite(key.Site)
 	return t, nil
@@ -146,25 +143,28 @@ func (v *View) openTally(key SiteDay, newGroups map[SiteDay]int) (*tally, error)
 // readDecisions marks the groups that have new acts. A group that is counted later reads its acts then.
 func (v *View) readDecisions() (err error) {
 	p := &v.progress
-	changed := map[SiteDay][]triage.Digest{}
+	changed := map[SiteDay]map[triage.Digest]bool{}
 	p.Next.Decisions, err = v.cfg.Decisions.FollowHandling(p.Next.Decisions, func(id triage.ID, day time.Time) {
 		key := SiteDay{Site: id.Site(), Day: DayOf(day)}
 		_, isKnownSite := slices.BinarySearch(p.Sites, key.Site)
 		_, hasGroups := p.GroupBytes[key.Day]
 		if digest, isValid := id.ParseDigest(); isValid && isKnownSite && hasGroups {
-			changed[key] = append(changed[key], digest)
+			if changed[key] == nil {
+				changed[key] = map[triage.Digest]bool{}
+			}
+			changed[key][digest] = true
 		}
 	})
 	if err != nil {
 		return err
 	}
 	for key, digests := range changed {
-		t, err := v.openTally(key, nil)
+		t, err := v.openTally(key, 0)
 		if err != nil {
 			return err
 		}
-		for _, digest := range digests {
-			if i, found := t.groupIndex[digest]; found {
+		for i := range t.groups {
+			if digests[t.groups[i].digest] {
 				t.groups[i].isOutdated = true
 			}
 		}
@@ -205,7 +205,7 @@ func (v *View) findTally(part dayPart) (*tally, error) {
 	if t := v.tallies[part.SiteDay]; t != nil || part.before == wholeDay {
 		return t, nil
 	}
-	return v.store.loadTally(part.SiteDay)
+	return v.store.loadTally(part.SiteDay, 0)
 }
 
 // EachTotals visits the days that have alerts. Until cuts the groups of the last day, but not its counts of alerts.
