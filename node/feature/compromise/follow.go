@@ -12,6 +12,7 @@ import (
 	"fengsui/analyze/evidence"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
+	"fengsui/node/api/alertview"
 	"fengsui/node/feature/compromise/trace"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/triage"
@@ -248,6 +249,11 @@ func (f *follower) readEvidence(ctx context.Context) (groups []*triage.Group, re
 			"until", missed)
 	}
 	return collected.groups, readUntil, err
+}
+
+// NeedsGroup reports whether an alert may be evidence, a step of a chain, or the alert about a sender's flood.
+func NeedsGroup(a *alertview.Alert) bool {
+	return a.Proof.Kind != "" || len(a.Metadata[alert.LabelChain]) > 0 || a.Detector == alert.Collection
 }
 
 // noteOwnRecords reports whether a group comes from a site below that keeps its own records, which is one that puts

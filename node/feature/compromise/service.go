@@ -15,7 +15,6 @@ import (
 	"fengsui/capture/place"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/api/alertview"
 	"fengsui/node/feature/compromise/fact"
 	"fengsui/node/feature/compromise/lead"
 	"fengsui/node/feature/compromise/trace"
@@ -56,11 +55,12 @@ type Triage interface {
 
 // AlertFeed supplies each new alert, in the form of an alert group that holds only that alert. If there are too many,
 // it skips the oldest, and missed is the time up to which it skipped. See [triage.Alerts].
+// An alert that [NeedsGroup] rejects may come as a group with only Origin, Received and ProofInferred.
 type AlertFeed interface {
 	ReadNew(ctx context.Context, since time.Time, visit func(*triage.Group)) (missed time.Time, err error)
 	CountUnread() uint64
-	// ReadNewest supplies the newest wanted alerts, once, ahead of their turn in ReadNew.
-	ReadNewest(ctx context.Context, since time.Time, isWanted func(*alertview.Alert) bool, visit func(*triage.Group)) error
+	// ReadNewest supplies the newest alerts, once, ahead of their turn in ReadNew.
+	ReadNewest(ctx context.Context, since time.Time, visit func(*triage.Group)) error
 	// Gather lets alerts accumulate for a time, unless many are waiting.
 	Gather(ctx context.Context, delay time.Duration)
 }

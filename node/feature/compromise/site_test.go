@@ -21,7 +21,6 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/api/alertview"
 	"fengsui/node/infra/clockguard"
 	"fengsui/node/soc/decisionlog"
 	"fengsui/node/soc/triage"
@@ -136,7 +135,7 @@ func (f *fakeFeed) ReadNew(_ context.Context, _ time.Time, visit func(*triage.Gr
 	return time.Time{}, nil
 }
 
-func (f *fakeFeed) ReadNewest(context.Context, time.Time, func(*alertview.Alert) bool, func(*triage.Group)) error {
+func (f *fakeFeed) ReadNewest(context.Context, time.Time, func(*triage.Group)) error {
 	return nil // ReadNew never leaves a backlog
 }
 

@@ -5,9 +5,7 @@ import (
 	"slices"
 	"time"
 
-	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
-	"fengsui/node/api/alertview"
 	"fengsui/node/soc/triage"
 )
 
@@ -22,7 +20,7 @@ const (
 // all comes once more in its turn, which changes nothing.
 func (f *follower) addNewestEvidence(ctx context.Context) error {
 	var urgent, others []*triage.Group
-	err := f.feed.ReadNewest(ctx, f.since, mayBeEvidence, func(g *triage.Group) {
+	err := f.feed.ReadNewest(ctx, f.since, func(g *triage.Group) {
 		switch {
 		case f.noteOwnRecords(g):
 		case isUrgent(g):
@@ -52,11 +50,6 @@ func keepNewest(groups []*triage.Group, limit int) []*triage.Group {
 		return groups
 	}
 	return slices.Delete(groups, 0, len(groups)-maxNewestGroups)
-}
-
-// mayBeEvidence spares the grouping of alerts that evidenceList.add would ignore.
-func mayBeEvidence(a *alertview.Alert) bool {
-	return a.Proof.Kind != "" || len(a.Metadata[alert.LabelChain]) > 0
 }
 
 // isUrgent reports whether a group proves a compromise by itself, or may do so with the other steps of its chain.

@@ -7,7 +7,6 @@ import (
 	"testing"
 	"time"
 
-	"fengsui/node/api/alertview"
 	"fengsui/node/soc/triage"
 )
 
@@ -28,7 +27,7 @@ func (f *slowFeed) ReadNew(_ context.Context, _ time.Time, visit func(*triage.Gr
 	return time.Time{}, nil
 }
 
-func (f *slowFeed) ReadNewest(_ context.Context, _ time.Time, _ func(*alertview.Alert) bool, visit func(*triage.Group)) error {
+func (f *slowFeed) ReadNewest(_ context.Context, _ time.Time, visit func(*triage.Group)) error {
 	for _, g := range f.site.alerts[max(f.read, f.readNewest):] {
 		visit(&g)
 	}

@@ -163,6 +163,7 @@ func (m *Module) followAlerts() func(skip func(identity.Site) bool) compromise.A
 		feed := m.triage.NewFeed(follower)
 		feed.BacklogMax = maxBacklog
 		feed.SkipOrigin = skip
+		feed.NeedsGroup = compromise.NeedsGroup
 		return feed
 	}
 }

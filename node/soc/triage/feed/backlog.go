@@ -91,11 +91,19 @@ func (b *backlog) take(e *journal.Entry) bool {
 }
 
 // countBacklog counts the unread alerts without decoding any.
-func (f *Feed) countBacklog(ctx context.Context, since time.Time) (b *backlog, err error) {
+func (f *Feed) countBacklog(ctx context.Context, since time.Time, end records.Position) (b *backlog, err error) {
 	b = &backlog{
 		lastDayStart: time.Now().Add(-triage.LastDay),
 		lastDay:      quota{waiting: map[quotaKey]int{}},
 		earlier:      quota{waiting: map[quotaKey]int{}},
+	}
+	limit := cmp.Or(f.BacklogMax, backlogMax)
+	if unread := int(f.readPosition.CountUntil(end)); unread <= limit/5 { // they fit whatever their senders and days
+		b.end = end
+		b.size = unread
+		b.lastDay.share = math.MaxInt
+		b.earlier.share = math.MaxInt
+		return b, nil
 	}
 	count := func(e *journal.Entry) bool {
 		b.quotaOf(e).waiting[quotaKeyOf(e)] += e.Records
@@ -106,7 +114,6 @@ func (f *Feed) countBacklog(ctx context.Context, since time.Time) (b *backlog, e
 		return nil, err
 	}
 	b.end = counted.Next
-	limit := cmp.Or(f.BacklogMax, backlogMax)
 	b.size = b.lastDay.divide(limit)
 	// Earlier days keep a fifth, so that a flood cannot hide their urgent alerts.
 	b.size += b.earlier.divide(max(limit-b.size, limit/5))
@@ -166,7 +173,7 @@ func (f *Feed) ReadNew(
 		if err != nil {
 			return skippedUntil, err
 		}
-		f.backlog, err = f.countBacklog(ctx, since)
+		f.backlog, err = f.countBacklog(ctx, since, end)
 		if err != nil {
 			return skippedUntil, err
 		}
@@ -185,7 +192,17 @@ func (f *Feed) ReadNew(
 		return isWithinShare
 	}
 	span := records.Span{From: f.readPosition, Since: since, Wanted: wanted}
-	portion, err := f.Follower.Read(ctx, span, func(a *alertfeed.Alert) { emit(groupOf(a)) })
+	var outline triage.Group
+	portion, err := f.Follower.Read(ctx, span, func(a *alertfeed.Alert) {
+		if f.needsGroup(a) {
+			emit(groupOf(a))
+			return
+		}
+		outline.Origin = identity.Site(a.Origin)
+		outline.Received = a.Received
+		outline.ProofInferred = a.ProofInferred
+		emit(&outline)
+	})
 	f.readPosition = portion.Next
 	for _, gap := range portion.Gaps {
 		if gap.Cause != records.NeverArrived { // the event store may still have them
@@ -199,6 +216,10 @@ func (f *Feed) ReadNew(
 }
 
 func (f *Feed) skipsOrigin(site identity.Site) bool { return f.SkipOrigin != nil && f.SkipOrigin(site) }
+
+func (f *Feed) needsGroup(a *alertfeed.Alert) bool {
+	return f.NeedsGroup == nil || f.NeedsGroup(&a.Alert)
+}
 
 // CountUnread implements triage.Alerts.
 func (f *Feed) CountUnread() uint64 { return f.Follower.CountUnread() }

@@ -99,17 +99,17 @@ func TestTheNewestAlertsOvertakeABacklogOnceAndComeAgainInTheirTurn(t *testing.T
 	f := &Feed{Records: l.Reader, Follower: l.Feed.Follow("test", nil)}
 	var rules []string
 	collect := func(g *triage.Group) { rules = append(rules, g.Rule) }
-	isEven := func(a *alertview.Alert) bool { return a.SID%2 == 0 }
+	f.NeedsGroup = func(a *alertview.Alert) bool { return a.SID%2 == 0 }
 	l.Raise(wire.ClassAlert, 2)
 	must(f.ReadNew(t.Context(), time.Unix(0, 0), collect))
 	for range 2 {
 		l.Raise(wire.ClassAlert, 2)
-		if err := f.ReadNewest(t.Context(), time.Unix(0, 0), isEven, collect); err != nil {
+		if err := f.ReadNewest(t.Context(), time.Unix(0, 0), collect); err != nil {
 			t.Fatal(err)
 		}
 	}
 	must(f.ReadNew(t.Context(), time.Unix(0, 0), collect))
-	if want := []string{"1", "2", "4", "6", "3", "4", "5", "6"}; !slices.Equal(rules, want) {
+	if want := []string{"", "2", "4", "6", "", "4", "", "6"}; !slices.Equal(rules, want) {
 		t.Errorf("got the alerts %v, want %v", rules, want)
 	}
 }

@@ -19,6 +19,7 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/api/alertview"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
@@ -41,6 +42,9 @@ type Feed struct {
 	// SkipOrigin selects sites whose alerts ReadNew passes over without decoding them. It may be nil. It is
 	// called in the goroutine of ReadNew, after emit has returned for all earlier alerts.
 	SkipOrigin func(identity.Site) bool
+	// NeedsGroup, if set, selects the alerts that are worth grouping. For the others, ReadNew emits one reused group
+	// that has only Origin, Received and ProofInferred, and ReadNewest emits nothing.
+	NeedsGroup func(*alertview.Alert) bool
 
 	// readPosition is where the next call of ReadNew continues. lastSince is the since argument of the previous call.
 	readPosition   records.Position

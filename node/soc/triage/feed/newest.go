@@ -5,7 +5,6 @@ import (
 	"time"
 
 	"fengsui/cascade/journal"
-	"fengsui/node/api/alertview"
 	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage"
@@ -14,11 +13,9 @@ import (
 // maxNewest is how many alerts of each journal one call of ReadNewest examines. They take about half a second.
 const maxNewest = 100_000
 
-// ReadNewest calls emit for the newest alerts that neither it nor ReadNew has read, and that isWanted selects. ReadNew
-// will still deliver them in their turn. The two must not run at the same time.
-func (f *Feed) ReadNewest(
-	ctx context.Context, since time.Time, isWanted func(*alertview.Alert) bool, emit func(*triage.Group),
-) error {
+// ReadNewest calls emit for the newest alerts that neither it nor ReadNew has read. ReadNew will
+// still deliver them in their turn. The two must not run at the same time.
+func (f *Feed) ReadNewest(ctx context.Context, since time.Time, emit func(*triage.Group)) error {
 	end, err := f.Follower.EndPosition()
 	if err != nil {
 		return err
@@ -35,7 +32,7 @@ func (f *Feed) ReadNewest(
 		return nil
 	}
 	portion, err := f.Follower.Read(ctx, span, func(a *alertfeed.Alert) {
-		if isWanted(&a.Alert) {
+		if f.needsGroup(a) {
 			emit(groupOf(a))
 		}
 	})
