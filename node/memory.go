@@ -63,7 +63,8 @@ func (n *Node) chooseGCPace() gctune.Adaptive {
 		MaxHeapBytes: uint64(machine.NodeBytes()),
 	}
 	if n.events.Journal != nil {
-		pace.CountEvents = n.events.Journal.Next
+		// A parent may have no events of its own, and still be busy with the alerts from below.
+		pace.CountEvents = func() uint64 { return n.events.Journal.Next() + n.records.Reader.CountDecoded() }
 	}
 	return pace
 }
