@@ -24,6 +24,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/alertfeed/feedtest"
+	"fengsui/node/siem/records"
 	"fengsui/node/siem/search"
 	"fengsui/node/siem/searchrule"
 )
