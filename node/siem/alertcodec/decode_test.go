@@ -59,7 +59,8 @@ func checkSameAsProtobuf(t *testing.T, payload []byte) {
 
 func newRandomAlert(random *rand.Rand) *alert.Alert {
 	ends := []netip.AddrPort{
-		{}, netip.MustParseAddrPort("10.1.2.3:50000"), netip.MustParseAddrPort("10.1.2.4:445"),
+		{},
+		netip.MustParseAddrPort("10.1.2.3:50000"), netip.MustParseAddrPort("10.1.2.4:445"),
 		netip.MustParseAddrPort("198.51.100.7:443"), netip.MustParseAddrPort("[2001:db8::7]:80"),
 	}
 	classes := []string{"", "A Network Trojan was detected", "Web Application Attack"}
