@@ -52,7 +52,8 @@ func CheckIsText(raw []byte) error {
 	has := func(prefix string) bool { return bytes.HasPrefix(raw, []byte(prefix)) }
 	switch {
 	case has("\xd0\xcf\x11\xe0"):
-		return errors.New("this is an older Office or WPS file (.xls, .et, .doc), or it has a password: save it as XLSX, CSV or text, without a password")
+		return errors.New("this is an older Office or WPS file (.xls, .et, .doc), or it has a password: " +
+			"save it as XLSX, CSV or text, without a password")
 	case has("PK\x03\x04") && bytes.Contains(raw, []byte("xl/workbook.xml")):
 		return errors.New("this is a workbook, not text: save it as text")
 	case has("PK\x03\x04") && bytes.Contains(raw, []byte("word/document.xml")):
