@@ -15,11 +15,16 @@ import (
 // nearly all values, are matched by the engine of the packet rules (package pcre), which reads each byte once. That
 // engine also handles expressions that Go's cannot (look-around, back references), within its step budget.
 type Regexp struct {
-	Text     string    // with its flags
-	Literal  string    // text that every match contains; "" if none is certain
-	goRegexp *goRegexp // nil if only package pcre supports the expression
-	// compilePCRE compiles the expression when it is first needed. It fails if only package regexp supports it.
-	compilePCRE func() (*pcre.Regex, error)
+	Text       string      // with its flags
+	Literal    string      // text that every match contains; "" if none is certain
+	goRegexp   *goRegexp   // nil if only package pcre supports the expression
+	pcreRegexp *pcreRegexp // a pointer, so that a Regexp stays comparable
+}
+
+// pcreRegexp is an expression for package pcre.
+type pcreRegexp struct {
+	// compile compiles the expression when it is first needed. It fails if only package regexp supports it.
+	compile func() (*pcre.Regex, error)
 }
 
 // goRegexp is an expression that package regexp supports.
@@ -51,10 +56,10 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 		DotAll:    strings.Contains(flags, "s"),
 		DollarEnd: true, // as in package regexp, $ without the flag m does not match before a final newline
 	}
-	r.compilePCRE = sync.OnceValues(func() (*pcre.Regex, error) { return pcre.Compile(text, options) })
+	r.pcreRegexp = &pcreRegexp{compile: sync.OnceValues(func() (*pcre.Regex, error) { return pcre.Compile(text, options) })}
 	parsed, err := syntax.Parse(r.Text, syntax.Perl)
 	if err != nil {
-		if _, err := r.compilePCRE(); err != nil {
+		if _, err := r.pcreRegexp.compile(); err != nil {
 			return nil, err
 		}
 		return r, nil
@@ -68,12 +73,12 @@ func compileRegexp(text, flags string) (*Regexp, error) {
 
 // Match reports whether there is a match anywhere in v.
 func (r *Regexp) Match(s *Scratch, v []byte) bool {
-	pcreRegexp, err := r.compilePCRE()
+	compiled, err := r.pcreRegexp.compile()
 	if r.goRegexp != nil && (err != nil || !strutil.IsASCII(v)) {
 		return r.goRegexp.compile().Match(v)
 	}
 	s.Reset(len(v)) // sets the step budget, which grows with the length of the value
-	return pcreRegexp.Match(s, v)
+	return compiled.Match(s, v)
 }
 
 // requiredLiteral returns the longest text that occurs in every match.
