@@ -104,7 +104,7 @@ func (m allocationMeter) begin(ctx context.Context) error {
 	return nil
 }
 
-// poll reports whether all nodes have been idle since the last poll. It judges that by allocations, because a process
+// poll reports whether all nodes have been idle since the last poll. It uses allocations, because a process
 // that waits for a busy processor uses little CPU time too.
 func (m allocationMeter) poll(ctx context.Context) (bool, error) {
 	areIdle := true

@@ -26,9 +26,9 @@ const (
 	// hosts in every pass, the load would not be steady: the inventory would grow until it reached limits.machines.
 	addressPeriod = 11 * time.Minute
 
-	// A run of at least minJudgedLength fails if the node's own process grows faster than this in the second half.
+	// A run of at least minGrowthCheckLength fails if the node's own process grows faster than this in the second half.
 	maxGrowthMBPerMinute = 1
-	minJudgedLength      = time.Hour
+	minGrowthCheckLength = time.Hour
 )
 
 // county runs a node under a limit on memory, and fails if it loses anything or keeps growing.
@@ -106,7 +106,7 @@ func checkSecondHalf(samples []sample) error {
 	growth := computeGrowth(nodeMemory)
 	fmt.Printf("In the second half, the node grows by %.1f MB a minute, and its children by %.1f.\n",
 		growth, computeGrowth(childMemory))
-	if length >= minJudgedLength && growth > maxGrowthMBPerMinute {
+	if length >= minGrowthCheckLength && growth > maxGrowthMBPerMinute {
 		return errors.New("the node's memory grows in the second half")
 	}
 	return nil
