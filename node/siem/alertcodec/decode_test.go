@@ -51,8 +51,9 @@ func checkSameAsProtobuf(t *testing.T, payload []byte) {
 		}
 		var e event.Event
 		decoded.FillEvent(&e, "440106", 1)
+		encoded := e.AppendJSON(nil) // Any event that decodes must also encode.
 		if e.Text(event.AlertAttacker) != want.Attacker || e.Text(event.AlertVictim) != want.Victim {
-			t.Fatalf("Decode(%x) gives the event %s, want the roles %+v", payload, e.AppendJSON(nil), want.Roles)
+			t.Fatalf("Decode(%x) gives the event %s, want the roles %+v", payload, encoded, want.Roles)
 		}
 	}
 }
