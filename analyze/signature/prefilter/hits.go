@@ -6,10 +6,11 @@ import "fengsui/analyze/signature/prefilter/vector"
 type Hits struct {
 	IDs   []uint32
 	Tried uint64 // number of pattern comparisons, summed over all scans
-	// stamp[id] equals round if id has been added since the last Reset. Reset increments round, so it need not clear
-	// stamp.
-	stamp []uint32
-	round uint32
+	// added has a bit for each identifier, so that it stays in the nearest cache. usedWords lists its words that are not
+	// zero, for Reset.
+	added     []uint64
+	usedWords []uint32
+	round     uint64 // counts the calls of Reset
 	// exhausted is a small direct-mapped cache of the windows that this round may skip.
 	exhausted [16]exhaustedWindow
 	blockHits [vector.BlocksMax]uint16 // for each block of input being scanned, a bit mask of the positions to check
@@ -23,7 +24,7 @@ type Hits struct {
 // first is the window's first entry in the index. The record is valid only during the given round.
 type exhaustedWindow struct {
 	first *windowEntry
-	round uint32
+	round uint64
 }
 
 // minPatternsToMemoize is the minimum number of pattern comparisons that a window must cost to be recorded as
@@ -33,27 +34,28 @@ const minPatternsToMemoize = 4
 // Reset empties h for identifiers below n.
 func (h *Hits) Reset(n int) {
 	h.IDs = h.IDs[:0]
-	if len(h.stamp) < n {
-		h.stamp = make([]uint32, n)
-		h.round = 0
-		clear(h.exhausted[:])
+	for _, word := range h.usedWords {
+		h.added[word] = 0
+	}
+	h.usedWords = h.usedWords[:0]
+	if 64*len(h.added) < n {
+		h.added = make([]uint64, (n+63)/64)
 	}
 	h.round++
-	// The counter has wrapped around, so old stamps could match again.
-	if h.round == 0 {
-		clear(h.stamp)
-		clear(h.exhausted[:])
-		h.round = 1
-	}
 }
 
 // Add records an identifier, once.
 func (h *Hits) Add(id uint32) {
-	if h.stamp[id] != h.round {
-		h.stamp[id] = h.round
-		h.IDs = append(h.IDs, id)
+	if h.Has(id) {
+		return
 	}
+	word := id / 64
+	if h.added[word] == 0 {
+		h.usedWords = append(h.usedWords, word)
+	}
+	h.added[word] |= 1 << (id % 64)
+	h.IDs = append(h.IDs, id)
 }
 
 // Has reports whether id has been added since Reset.
-func (h *Hits) Has(id uint32) bool { return h.stamp[id] == h.round }
+func (h *Hits) Has(id uint32) bool { return h.added[id/64]&(1<<(id%64)) != 0 }
