@@ -10,10 +10,8 @@ import (
 
 const (
 	// readAhead is the size of one read from a file: large enough to make the cost of system calls negligible, and
-	// small enough for the buffer to fit in a core's L2 cache.
-	readAhead = 512 << 10
-	// mergedReadAhead is the read size for each of several files that are merged.
-	mergedReadAhead = 128 << 10
+	// small enough to leave most of a core's L2 cache to the rules.
+	readAhead = 64 << 10
 )
 
 // input is a buffered reader that returns slices of its buffer, so that a frame is not copied between the read and the

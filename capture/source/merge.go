@@ -118,7 +118,7 @@ func (fi *fileSource) merge(ctx context.Context, list []string, pacing *pacer, e
 				break
 			}
 			waiting = waiting[1:]
-			input.openedFile, err = open(input.path, &fi.counts, mergedReadAhead)
+			input.openedFile, err = open(input.path, &fi.counts, readAhead)
 			if err != nil {
 				return err
 			}
