@@ -48,7 +48,7 @@ func (b *builder) choosePattern() prefilterPattern {
 		// A buffer that grows over time, such as a body, is long, and most rules on it also match a more selective
 		// buffer. Halve its score so that the other buffers are preferred, unless fast_pattern is set.
 		if part >= 0 && b.out.txBuffers[part].buffer.grows && score < fastPatternScore {
-			score /= 2
+			score = max(score/2, 1)
 		}
 		if score > bestScore {
 			best = prefilterPattern{pattern: pattern, part: part}

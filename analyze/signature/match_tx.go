@@ -252,6 +252,10 @@ func (w *Worker) collectCandidates(group *txGroup, t *txView, side *txSide, prog
 		if r.neededProgress > progress && !complete {
 			break
 		}
+		// On a complete side the result of a test is final. A profile needs the whole evaluation, to count its cost.
+		if complete && w.costs == nil && r.firstTest != nil && !r.firstTest(&t.View) {
+			continue
+		}
 		w.stats.Candidates++
 		if revised || w.set.sigs[r.num].bothSidesOfTx { // it may already be a candidate or have matched
 			side.addCandidate(r.num)

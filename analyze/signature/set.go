@@ -89,6 +89,8 @@ type growingBuffer struct {
 type patternlessRule struct {
 	num            uint32
 	neededProgress int
+	// firstTest is the rule's first test of a field, or nil. It rules out most transactions without a look at the rule.
+	firstTest func(v *field.View) bool
 }
 
 func (g *txGroup) addGrowing(prefilter bufferPrefilter) {
@@ -292,10 +294,11 @@ func (a *assembler) addPatternlessTx(s *sig) {
 		for dir := range 2 {
 			if s.bothSidesOfTx || s.schedules[i].dirs.has(flow.Direction(dir)) {
 				g := &a.set.txs[s.schedules[i].app][dir]
-				g.patternless = append(g.patternless, patternlessRule{
-					num:            s.num,
-					neededProgress: s.schedules[i].minProgress[dir],
-				})
+				entry := patternlessRule{num: s.num, neededProgress: s.schedules[i].minProgress[dir]}
+				if len(s.txChecks) > 0 && !s.bothSidesOfTx {
+					entry.firstTest = s.txChecks[0].testFor(s.schedules[i].app).test
+				}
+				g.patternless = append(g.patternless, entry)
 			}
 		}
 	}
