@@ -22,6 +22,8 @@ func (v *eventView) setEvent(e *event.Event) {
 	v.Event, v.at, v.arrived = e, e.When(), time.Time{}
 	v.redated = false
 	v.hasSigns = false
+	v.hasDomainText = false
+	v.hasResolved = false
 	v.hasDirection = false // discards the cached traffic direction of the previous event
 	if e.Ingest == 0 {     // read from a file, without a node
 		return

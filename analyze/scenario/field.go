@@ -40,9 +40,13 @@ type eventView struct {
 	// Many steps need the direction, so it is worked out once for each event.
 	cachedDirection string
 	hasDirection    bool
-	// The same holds for the signs of a mail.
-	cachedSigns mailsign.Signs
-	hasSigns    bool
+	// The same holds for the signs of a mail, the domain and the addresses in a DNS answer.
+	cachedSigns      mailsign.Signs
+	hasSigns         bool
+	cachedDomainText string
+	hasDomainText    bool
+	cachedResolved   []netip.Addr
+	hasResolved      bool
 	// The last name is kept, because a DNS answer usually follows its query and splitting a name is slow.
 	lastNameText string
 	lastName     dnswatch.Name
@@ -148,7 +152,11 @@ func (v *eventView) host() string {
 }
 
 func (v *eventView) domainText() string {
-	return v.firstText(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName, event.DestinationDomain)
+	if !v.hasDomainText {
+		v.cachedDomainText = v.firstText(event.DNSQuestionName, event.URLDomain, event.TLSClientServerName, event.DestinationDomain)
+		v.hasDomainText = true
+	}
+	return v.cachedDomainText
 }
 
 func (v *eventView) domainName() dnswatch.Name {
@@ -187,8 +195,16 @@ func (v *eventView) raw(name event.Name) []byte {
 	return nil
 }
 
-// resolved lists the addresses in a DNS answer.
-func (v *eventView) resolved() (all []netip.Addr) {
+// resolved lists the addresses in a DNS answer. The list is read-only.
+func (v *eventView) resolved() []netip.Addr {
+	if !v.hasResolved {
+		v.cachedResolved = v.parseResolved()
+		v.hasResolved = true
+	}
+	return v.cachedResolved
+}
+
+func (v *eventView) parseResolved() (all []netip.Addr) {
 	for text := range strings.SplitSeq(v.firstText(event.DNSResolvedIP, event.DNSAnswersData), ",") {
 		if a, err := netip.ParseAddr(text); err == nil {
 			all = append(all, a.Unmap())
