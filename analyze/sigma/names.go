@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/sigma/rule"
 	"fengsui/capture/event"
 	"fengsui/capture/normalize"
 )
@@ -208,6 +209,25 @@ var eventTimeFields = map[string]bool{
 	"ts":                     true,
 }
 
+func (m *fieldMapping) appliesTo(o Origin) bool {
+	return o.matchesSource(rule.Source{Product: m.product, Category: m.category, Service: m.service})
+}
+
+// isTrafficAlias reports whether a rule's field has a meaning of its own in some kind of traffic.
+func isTrafficAlias(field string) bool {
+	for _, mapping := range fieldMappings {
+		if mapping.names[field] == "" || mapping.appliesTo(Origin{}) {
+			continue
+		}
+		for _, o := range trafficOrigins {
+			if mapping.appliesTo(o) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
 // fieldNames lists the event fields that a rule's field may refer to, for events from the log source o. The product,
 // category and service of o may each list several names, separated by commas.
 func fieldNames(field string, o Origin) []string {
@@ -224,9 +244,7 @@ func fieldNames(field string, o Origin) []string {
 		add(target.String())
 	}
 	for _, mapping := range fieldMappings {
-		if (mapping.product == "" || o.hasProduct(mapping.product)) &&
-			(mapping.category == "" || o.hasCategory(mapping.category)) &&
-			(mapping.service == "" || o.hasService(mapping.service)) {
+		if mapping.appliesTo(o) {
 			add(strings.Fields(mapping.names[field])...)
 		}
 	}

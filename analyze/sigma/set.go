@@ -37,6 +37,8 @@ func (r *Rule) FeedsCorrelation() bool { return len(r.feeds) > 0 }
 // Set is a set of compiled rules. It is safe for concurrent use.
 type Set struct {
 	rules []*Rule
+	// readsTrafficAlike is set if the rules mean the same for all kinds of traffic, which then share one matcher.
+	readsTrafficAlike bool
 
 	mu        sync.Mutex
 	matchers  map[Origin]*matcher
@@ -89,6 +91,7 @@ func Compile(files []File, options rule.Options) (*Set, []*rule.Error) {
 // condition.
 func SetOf(conditions []*rule.Expr) *Set {
 	s := &Set{matchers: map[Origin]*matcher{}}
+	s.readsTrafficAlike = !slices.ContainsFunc(conditions, func(x *rule.Expr) bool { return testsField(x, isTrafficAlias) })
 	for i, x := range conditions {
 		s.rules = append(s.rules, &Rule{Rule: &rule.Rule{Condition: x}, Number: i})
 	}
@@ -128,6 +131,9 @@ func (s *Set) Rules() []*Rule { return s.rules }
 func (s *Set) matcher(o Origin) *matcher {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if o.Sensor && s.readsTrafficAlike {
+		o = Origin{Sensor: true}
+	}
 	m := s.matchers[o]
 	if m == nil && len(s.matchers) >= originsMax {
 		// Switch to the catch-all origin, but keep activitySource, which derives activities such as commands and
