@@ -10,6 +10,7 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
+	"sync"
 	"syscall"
 	"testing"
 	"time"
@@ -26,8 +27,10 @@ type diskLab struct {
 	t      *testing.T
 	dir    string
 	holder string // the process that keeps the namespaces
-	nodes  map[string]*exec.Cmd
+	nodes  []string
 	alerts int
+	// release thaws the file system and ends the holder.
+	release func()
 }
 
 var cityNodes = []string{"n1", "n2", "n3"}
@@ -36,7 +39,7 @@ func newDiskLab(t *testing.T) *diskLab {
 	program := needs(t, "E2E_BINARY")
 	testenv.Root(t)
 	testenv.Programs(t, "unshare", "nsenter", "fsfreeze", "mkfs.ext4", "ip", "nft", "curl")
-	l := &diskLab{t: t, dir: t.TempDir(), nodes: map[string]*exec.Cmd{}}
+	l := &diskLab{t: t, dir: t.TempDir()}
 	if err := os.Symlink(program, filepath.Join(l.dir, "fengsui")); err != nil {
 		t.Fatal(err)
 	}
@@ -52,7 +55,7 @@ func newDiskLab(t *testing.T) *diskLab {
 	l.must("./fengsui site invite 440106 --approve --data n1 >token")
 	l.start("county", "--invite token --node n1")
 	l.must("echo '" + numberedRule + "' | ./fengsui policy issue ruleset numbered - --data province")
-	for name := range l.nodes {
+	for _, name := range l.nodes {
 		l.waitFor("./fengsui node status --data "+name, "detection +1 signatures")
 	}
 	return l
@@ -71,23 +74,19 @@ func (l *diskLab) openNamespaces() {
 	if err := holder.Start(); err != nil {
 		l.t.Fatal(err)
 	}
-	l.t.Cleanup(func() {
-		_, _ = input.Close(), holder.Wait()
-		for _, node := range l.nodes {
-			_, _ = node.Process.Kill(), node.Wait()
+	l.release = sync.OnceFunc(func() {
+		if l.t.Failed() && len(l.nodes) > 0 {
+			logs, _ := l.try("tail -n 15 */own.log")
+			l.t.Log(logs)
 		}
+		_, _ = input.Close(), holder.Wait()
 	})
+	l.t.Cleanup(l.release)
 	pid, err := bufio.NewReader(output).ReadString('\n')
 	if err != nil {
 		l.t.Fatal("the file system was not mounted:", err)
 	}
 	l.holder = strings.TrimSpace(pid)
-	l.t.Cleanup(func() {
-		if l.t.Failed() {
-			logs, _ := l.try("tail -n 15 */own.log")
-			l.t.Log(logs)
-		}
-	})
 }
 
 func (l *diskLab) enter(script string) []string {
@@ -103,10 +102,9 @@ func (l *diskLab) start(name, flags string) {
 	line := l.enter(fmt.Sprintf("exec ./fengsui node run --data %[1]s 2>%[1]s/own.log", name))
 	node := exec.Command(line[0], line[1:]...)
 	node.SysProcAttr = &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
-	if err := node.Start(); err != nil {
-		l.t.Fatal(err)
-	}
-	l.nodes[name] = node
+	testenv.StartKillable(l.t, node)
+	l.t.Cleanup(l.release) // runs before the kill, because a process that waits for a frozen disk cannot exit
+	l.nodes = append(l.nodes, name)
 	l.waitFor("./fengsui node status --data "+name, `leader n\d`)
 }
 

@@ -34,28 +34,33 @@ type killed struct {
 	data    string
 	url     string
 	cmd     *exec.Cmd
+	kill    func() // kills the running node and its engines
 
 	mu    sync.Mutex
 	acked map[string]bool // lines for which a sender has its yes
 	sent  int
 }
 
-// TestNothingAcknowledgedIsLost kills a node, and the engines of its store with it, at 20 random moments while four
-// senders push logs: every line that was acknowledged is in the journal, and at last in the store, once.
+// TestNothingAcknowledgedIsLost kills a node at 20 random moments while four senders push logs, every other time with
+// the engines of its store. Every line that was acknowledged is in the journal, and at last in the store, once.
 func TestNothingAcknowledgedIsLost(t *testing.T) {
 	if testing.Short() {
 		t.Skip("starts a node 21 times")
 	}
 	k := newKilled(t)
 	random := testenv.Random(t)
-	for range 20 {
+	for round := range 20 {
 		k.start()
 		senders, ctx := sync.WaitGroup{}, t.Context()
 		for range 4 {
 			senders.Go(func() { k.send(ctx) })
 		}
 		<-time.After(time.Duration(random.IntN(400)) * time.Millisecond)
-		k.kill()
+		if round%2 == 0 {
+			k.killNodeAlone()
+		} else {
+			k.kill()
+		}
 		senders.Wait() // each ends when nobody answers
 	}
 	k.start()
@@ -73,7 +78,6 @@ func TestNothingAcknowledgedIsLost(t *testing.T) {
 	if err := k.cmd.Wait(); err != nil {
 		t.Errorf("the node ends with %v", err)
 	}
-	k.cmd = nil
 }
 
 func newKilled(t *testing.T) *killed {
@@ -112,11 +116,6 @@ func newKilled(t *testing.T) *killed {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		if k.cmd != nil {
-			k.kill()
-		}
-	})
 	return k
 }
 
@@ -124,19 +123,17 @@ func newKilled(t *testing.T) *killed {
 func (k *killed) start() {
 	k.t.Helper()
 	k.cmd = exec.Command(k.program, "node", "run", "--data", k.data)
-	if err := k.cmd.Start(); err != nil {
-		k.t.Fatal(err)
-	}
+	k.kill = testenv.StartKillable(k.t, k.cmd)
 	k.until("the node takes logs", func() bool {
 		c, err := net.Dial("tcp", strings.Trim(k.url, "htp:/"))
 		return err == nil && c.Close() == nil
 	})
 }
 
-func (k *killed) kill() {
+// killNodeAlone leaves the engines to write their last rows, possibly while the next node starts.
+func (k *killed) killNodeAlone() {
 	_ = k.cmd.Process.Kill()
 	_ = k.cmd.Wait() // it was killed
-	k.cmd = nil
 }
 
 func (k *killed) until(what string, is func() bool) {

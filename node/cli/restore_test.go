@@ -19,6 +19,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/internal/testenv"
 	"fengsui/node/module/command"
 )
 
@@ -107,11 +108,7 @@ func (l restoreLab) start(node string) (kill func()) {
 	cmd := exec.Command("fengsui", "node", "run", "--data", filepath.Join(l.dir, node))
 	var log bytes.Buffer
 	cmd.Stderr = &log
-	if err := cmd.Start(); err != nil {
-		l.Fatal(err)
-	}
-	kill = func() { _, _ = cmd.Process.Kill(), cmd.Wait() }
-	l.Cleanup(kill)
+	kill = testenv.StartKillable(l.T, cmd)
 	l.prints(node, "node status --json", `"leader":"n`)
 	if _, err := l.try(node, "node status"); err != nil {
 		kill()
