@@ -375,7 +375,8 @@ func (c *Cluster) shutdown() error {
 	return errors.Join(c.streams.Close(), c.storage.close())
 }
 
-// waitForRaft waits until raft has started or ctx ends, and returns raft.
+// waitForRaft waits until raft has started, and returns raft. It fails if ctx has ended, so that a cancelled call
+// submits nothing.
 func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
 	// Check for a stop first, because the select below chooses at random if raft has started too.
 	select {
@@ -385,10 +386,18 @@ func (c *Cluster) waitForRaft(ctx context.Context) (*raft.Raft, error) {
 	}
 	select {
 	case <-c.started:
-		return c.raft.Load(), nil
 	case <-c.stopping:
 		return nil, ErrClosed
 	case <-ctx.Done():
+	}
+	// Both may have happened, so the chosen case does not show which error is true.
+	select {
+	case <-c.started:
+	default:
 		return nil, fmt.Errorf("%w yet: this node is starting: %w", ErrNoLeader, context.Cause(ctx))
 	}
+	if err := context.Cause(ctx); err != nil {
+		return nil, err
+	}
+	return c.raft.Load(), nil
 }

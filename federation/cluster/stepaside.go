@@ -80,6 +80,10 @@ func (c *Cluster) ProposeAtPeers(ctx context.Context, cmds ...ledger.Command) (r
 	}
 	err = ErrNoLeader
 	for _, peer := range c.otherVoters() {
+		if ctx.Err() != nil {
+			err = fmt.Errorf("%w: %w", err, context.Cause(ctx))
+			break
+		}
 		results, err = c.forwardProposal(stamped, func(payload []byte) ([]byte, error) {
 			ctx, cancel := context.WithTimeout(ctx, enqueueTimeout)
 			defer cancel()
