@@ -20,11 +20,6 @@ type Store struct {
 	Sealer Sealer
 }
 
-// Shelf is an alias of Store.
-//
-// Deprecated: use Store.
-type Shelf = Store
-
 // Documents returns the newest version of every document.
 func (s Store) Documents() ([]*wire.StoredDocument, error) { return readDocuments(s.Ledger) }
 

@@ -25,7 +25,7 @@ var usualWords = map[string]string{
 var olderNames = []string{
 	"analyze/apiwatch.Flaws", "analyze/business.NewJudge", "analyze/business.Told", "analyze/engine.NewJudge",
 	"analyze/risk.Weakness", "analyze/scenario.NewJudge", "analyze/sigma.NewJudge", "analyze/vuln/catalog.Flaws",
-	"analyze/webattack.NewJudge", "cascade/cascadetest.Mend", "cascade/issue.Shelf", "cascade/journal.Lane",
+	"analyze/webattack.NewJudge", "cascade/cascadetest.Mend", "cascade/journal.Lane",
 	"cascade/journal.LaneState", "cascade/journal.Lanes", "cascade/journal.Life", "cascade/proof.Lane",
 	"cascade/proof.Lanes", "cascade/query.Figures", "federation/archive.Lane", "gmcrypto/sm3batch.lanes",
 	"node/config.Judge", "node/feature/threatintel.NewJudge", "node/soc/plan.Linkage",
@@ -36,7 +36,7 @@ var wordOfName = regexp.MustCompile(`[A-Z]?[a-z]+`)
 func TestNewNamesUseUsualWords(t *testing.T) {
 	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
-		if s.test || s.made || strings.HasSuffix(s.path, "deprecated.go") {
+		if s.test || s.made {
 			continue
 		}
 		for _, name := range declaredNames(s.file) {

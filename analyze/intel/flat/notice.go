@@ -11,21 +11,6 @@ import (
 	"fengsui/internal/strutil"
 )
 
-// ReadMentions reads a notice.
-//
-// Deprecated: Use [Reader.ReadList], or [notice.Read] for the sentences and reasons.
-func (r *Reader) ReadMentions(text string) { r.ReadList(text) }
-
-// SplitNotice returns a text as a table if it is nothing else, and otherwise as prose, whose tables [notice.Read] reads.
-//
-// Deprecated: Use [IsNotice].
-func SplitNotice(text string) (table, prose string) {
-	if IsNotice(text) {
-		return "", text
-	}
-	return text, ""
-}
-
 // IsNotice reports whether a text is prose, and not just one table or a list for programs.
 func IsNotice(text string) bool {
 	// A table may have a title and a few notes. In a feed, a stray word is a bad line and not half of a value.

@@ -11,8 +11,8 @@ import (
 	"strings"
 	"time"
 
-	office "fengsui/analyze/document"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/document/uservalue"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/lazyregexp"
@@ -132,7 +132,7 @@ func (im *importer) importTable(t *table.Table) {
 func (im *importer) importLines(body []byte) {
 	for number, line := range listfile.Lines(body) {
 		// Normalize the text, which may come from an office document.
-		line = office.Fold(line)
+		line = usertext.Fold(line)
 		if strings.HasPrefix(line, "#") {
 			continue
 		}
@@ -185,7 +185,7 @@ func entryOf(row table.Row) (e Entry, err error) {
 		if cellText(field) == "" {
 			return ""
 		}
-		return office.FoldName(strings.Join(strings.Fields(s), " "))
+		return usertext.FoldName(strings.Join(strings.Fields(s), " "))
 	}
 	e = Entry{
 		ID:   cellText("id"),

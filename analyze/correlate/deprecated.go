@@ -1,6 +1,0 @@
-package correlate
-
-// Gap is the earlier name of [IdleTimeout].
-//
-// Deprecated: Use [IdleTimeout].
-const Gap = IdleTimeout

@@ -1,8 +1,0 @@
-package pcre
-
-// Floats is the earlier name of [Regex.IsPrefixIndependent].
-//
-// Deprecated: Use [Regex.IsPrefixIndependent].
-func (r *Regex) Floats() bool {
-	return r.IsPrefixIndependent()
-}
