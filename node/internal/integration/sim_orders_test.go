@@ -100,7 +100,7 @@ func TestAnOrderForASubtreeIsLiftedForOneCounty(t *testing.T) {
 		city.s.pass(time.Minute)
 		county.awaitBlocks()
 		other.awaitBlocks(controller)
-		city.wantOutput("policy show", "blocklist triage-440111-orders", controller)
+		city.wantOutput("policy show", "blocklist triage-440111", controller)
 
 		city.wantOutput("response block", controller+" --site all --reason again")
 		county.awaitBlocks(controller)

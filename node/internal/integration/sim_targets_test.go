@@ -36,7 +36,7 @@ func TestOneOrderTakesAddressesNetworksRangesAndAFile(t *testing.T) {
 		city.awaitOutput("enforce list", "--json", `"wanted":1,"in_force":1`)
 		city.wantOutput("enforce list", "", "orders: 1 of 1", "at 440106 until")
 		city.s.pass(time.Minute)
-		city.wantOutput("policy show", "blocklist triage-440106-networks", "198.51.100.0/24 at 440106")
+		city.wantOutput("policy show", "blocklist triage-440106", "198.51.100.0/24 at 440106")
 	})
 }
 

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking/blockstate"
@@ -205,16 +204,9 @@ func (a *Account) combineBlock(site identity.Site, target string, list []*orders
 	return effects[blockstate.Key{Site: site, Target: target}]
 }
 
-// isKnownByMirror reports whether a site's release gets an order only as a line in a policy, and so does not report on it.
+// isKnownByMirror reports whether a site enforces an order only as a line in a policy, and so does not report on it.
 func (a *Account) isKnownByMirror(o *orders.Order, code identity.Site) bool {
-	if o.Action == orders.Suppress {
-		return true
-	}
-	level := ability.OfBlockReports(a.sites[code].AbilityLevel, len(a.service.listBlockReports(code)) > 0)
-	if o.Address().IsValid() {
-		return !level.Can(ability.ReportBlocks)
-	}
-	return o.Action == blockstate.Block && level.Lacks(ability.OrderNetworks)
+	return o.Action == orders.Suppress || a.sites[code].ThirdParty && o.Address().IsValid()
 }
 
 // explainSilence sets the state of an effect about which its site has reported nothing.
@@ -270,19 +262,9 @@ func (a *Account) findMirror(o *orders.Order, site identity.Site) orders.Documen
 
 // readMirror takes the state of an effect from the policy that mirrors its order, if that has one.
 func (a *Account) readMirror(e *blockstate.Effect, o *orders.Order) {
-	key := mirrorKey{o.Owner, a.findMirror(o, e.Site)}
-	issued, site := a.readMirrorPage(key, e.Site)
+	issued, site := a.readMirrorStatus(mirrorKey{o.Owner, a.findMirror(o, e.Site)}, e.Site)
 	if issued.IsZero() || issued.Before(o.At) {
 		return
-	}
-	// An older order may have moved to any further page.
-	for site.State == "applied" && site.Reason == "" {
-		key.Page++
-		issued, page := a.readMirrorPage(key, e.Site)
-		if issued.IsZero() {
-			break
-		}
-		site = page
 	}
 	nodes := a.sites[e.Site].Nodes
 	down := slices.IndexFunc(nodes, func(n api.TopologyNode) bool { return !n.Alive })
@@ -301,8 +283,8 @@ func (a *Account) readMirror(e *blockstate.Effect, o *orders.Order) {
 	}
 }
 
-// readMirrorPage returns when a policy was issued and its state at a site, or the zero time.
-func (a *Account) readMirrorPage(key mirrorKey, site identity.Site) (time.Time, api.PolicySite) {
+// readMirrorStatus returns when a policy was issued and its state at a site, or the zero time.
+func (a *Account) readMirrorStatus(key mirrorKey, site identity.Site) (time.Time, api.PolicySite) {
 	status, isCached := a.mirrors[key]
 	if !isCached {
 		status = a.service.cfg.PolicyStatus(key.owner, key.Document)

@@ -311,3 +311,17 @@ func FuzzListText(f *testing.F) {
 		}
 	})
 }
+
+func TestOnlyAThirdPartyPlatformAnswersForABlockWithItsList(t *testing.T) {
+	n, _ := newBlockingSite(t)
+	n.cfg.PolicyStatus = func(identity.Site, orders.Document) api.PolicyStatus {
+		return api.PolicyStatus{Policy: api.Policy{Created: time.Now()}, Sites: []api.PolicySite{{Site: testSite, State: "applied"}}}
+	}
+	id := n.give(t, testAttacker)[0].ID
+	for isPlatform, want := range map[bool]blockstate.State{false: blockstate.Pending, true: blockstate.InForce} {
+		n.tree.ThirdParty = isPlatform
+		if got := n.ask(t, id).Orders[0].Effects[0].State; got != want {
+			t.Errorf("third party %t: the block is %s, want %s", isPlatform, got, want)
+		}
+	}
+}

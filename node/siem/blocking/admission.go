@@ -209,7 +209,7 @@ func (ad *Admission) reserve(at siteAction, targets []string) (f fit, err error)
 	return f, nil
 }
 
-// isDevice recognises a device by its limit, which is all that release 0.6.0 reports of it.
+// isDevice recognises a device by its limit.
 func (c capacity) isDevice(action blockstate.Action) bool {
 	return action == blockstate.Block && c.Limit == maxDeviceAddresses
 }

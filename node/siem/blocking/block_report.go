@@ -22,7 +22,7 @@ const (
 )
 
 // blockReport is one page of an observation of the ordered blocks at one node, or on a site's devices. The first page has
-// the key of its reporter, which is a node's name or [siteReport]. Release 0.6.0 reads each page as a report of its own.
+// the key of its reporter, which is a node's name or [siteReport].
 type blockReport struct {
 	Checked time.Time    `json:"checked"`
 	Groups  []placeGroup `json:"groups,omitempty"`
@@ -34,7 +34,7 @@ type blockReport struct {
 
 // reportHeader is the part of a report that only its first page has.
 type reportHeader struct {
-	// HasPages makes the other pages count. A node that has gone back to release 0.6.0 no longer renews them.
+	// HasPages makes the other pages count.
 	HasPages     bool `json:"has_pages,omitempty"`
 	StopsBridged bool `json:"stops_bridged,omitempty"`
 	UsesDevice   bool `json:"uses_device,omitempty"` // the node leaves all blocks to the site's device
@@ -136,7 +136,7 @@ const (
 )
 
 // pageLayout gives the pages of targets, the newest first. A page that is over its limit is emptied into the next, so a
-// new order rewrites a few dozen targets on average, however many stand. Release 0.6.0 takes 64 keys from a site.
+// new order rewrites a few dozen targets on average, however many stand.
 var pageLayout = [...]struct {
 	suffix string
 	limit  int

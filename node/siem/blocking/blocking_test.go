@@ -11,7 +11,6 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
@@ -77,7 +76,7 @@ func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate
 
 func newNode(t *testing.T, docs *docstore.Store, fileMode string) *fakeNode {
 	n := &fakeNode{on: fileMode == config.EnforceNftables}
-	n.tree = api.TopologySite{Site: testSite, Link: "self", AbilityLevel: ability.Current}
+	n.tree = api.TopologySite{Site: testSite, Link: "self"}
 	var err error
 	n.Service, err = New(Config{
 		Observations: lwwstoretest.New(t, testSite),

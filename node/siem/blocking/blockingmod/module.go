@@ -11,7 +11,6 @@ import (
 
 	"fengsui/analyze/alert"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/beijing"
@@ -176,7 +175,7 @@ func (m *Module) open(h *module.Host) error {
 // runOrders maintains the stored orders, and mirrors them as policies, until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
 	publisher := orders.Publisher{Store: m.Orders, ListSites: m.listSites, Policies: orderPolicies{m}}
-	jobs := []background.Job{m.shareView, m.newDepartureJob(), publisher.NewJob(), publisher.NewFollowerJob(m.readLeaderLevel)}
+	jobs := []background.Job{m.shareView, m.newDepartureJob(), publisher.NewJob()}
 	m.Jobs.Run(ctx, append(m.Orders.ListJobs(m.Jobs.IsLeader), jobs...)...)
 	return nil
 }
@@ -187,15 +186,6 @@ func (m *Module) listSites() (sites []identity.Site, err error) {
 		sites = append(sites, identity.Site(s.GetSite()))
 	}
 	return sites, err
-}
-
-// readLeaderLevel returns the level of the leader, which is not known if that is this node.
-func (m *Module) readLeaderLevel() ability.Level {
-	leader, _ := m.mesh.Cluster.Leader()
-	if leader == m.Config.Node {
-		return ability.Unknown
-	}
-	return m.mesh.NodeLevel(leader)
 }
 
 func (m *Module) checkOrders(context.Context) []telemetry.Problem {

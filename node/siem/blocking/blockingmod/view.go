@@ -67,8 +67,7 @@ func (m *Module) readPolicyStatus(issuer identity.Site, first orders.Document) (
 	for _, stored := range newest {
 		key := issue.KeyOf(stored.GetHeader())
 		d, ok := orders.ParseDocument(key.Kind, key.Name)
-		d.Page = 0
-		if !ok || d != first || key.Issuer != issuer {
+		if !ok || d.Kind != first.Kind || d.Site != first.Site || key.Issuer != issuer {
 			continue
 		}
 		page, _ := m.policy.PolicyStatus(context.Background(), issuer.String(), key.Kind, key.Name)

@@ -5,11 +5,10 @@
 // from the neighbours after a restore. The result does not depend on the sequence in which the acts arrive.
 //
 // The order is the only decision, and nothing that is derived from it is read back. A [Publisher] mirrors the orders as
-// policies. Suppressions are enforced from those, and so are blocks on nodes of earlier releases and on other vendors'
-// platforms.
+// policies. Suppressions are enforced from those, and so are blocks on other vendors' platforms.
 //
-// A request that gives or lifts an order on an alert group also writes a triage act, which is all that releases before
-// 0.6.0 read and write. A [Store] shows the acts of those releases as orders, and adopts the ones of its own site.
+// An order on an alert group, and its lift, begin as triage acts. Releases before 0.6.0 stored nothing else. A [Store]
+// shows those acts as orders, and adopts the ones of its own site.
 //
 // Package blocking checks whether an order can be carried out, and knows where it is in force.
 //

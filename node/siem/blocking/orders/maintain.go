@@ -23,7 +23,7 @@ const (
 	adoptionDelay = 3 * time.Second
 )
 
-// ListJobs returns the jobs that adopt the orders of earlier releases, and trim the history.
+// ListJobs returns the jobs that adopt the orders that only triage has, and trim the history.
 func (s *Store) ListJobs(isLeader func() bool) []background.Job {
 	trim := func(ctx context.Context) error { return s.trimHistory(ctx, isLeader()) }
 	return []background.Job{
@@ -79,7 +79,7 @@ func (s *Store) listUnadopted(r *record) (changes []pendingChange) {
 		return nil
 	}
 	for _, e := range r.fromTriage {
-		// A site above that runs an earlier release does not store its own lift.
+		// Before release 0.6.0, a site above did not store its own lift.
 		isLiftFromAbove := e.Verb == Lift && isSameTier(r.order.Owner, s.cfg.Site) && r.order.MayBeChangedBy(e.By.Site)
 		isStored := slices.ContainsFunc(r.stored, func(stored storedEntry) bool { return stored.Verb == e.Verb })
 		if !isStored && (isSameTier(e.By.Site, s.cfg.Site) || isLiftFromAbove) {

@@ -13,7 +13,7 @@ import (
 )
 
 // An order's own acts reach its whole scope, and only its site and those above can add any. A note is an act about an order
-// whose home is the one site that it concerns. Earlier releases pass notes on without reading them.
+// whose home is the one site that it concerns.
 const (
 	// reasonTopic holds the reason for an exclusion, so that it goes only to the excluded site and those above.
 	reasonTopic = "order-reason"

@@ -56,8 +56,8 @@ type AlertSelector struct {
 // Terms are the parts of an order that never change. They are exchanged between sites, so fields may only be added.
 type Terms struct {
 	Action blockstate.Action `json:"action" enum:"block,isolate,suppress"`
-	// An isolation applies to the host that had this address or name when the order was given. Release 0.6.0 ignores a
-	// block of anything but one address, and gets it as a list. Read it through [Order.Prefixes] or [Order.Targets].
+	// An isolation applies to the host that had this address or name when the order was given. Read the target through
+	// [Order.Prefixes] or [Order.Targets].
 	Target    string        `json:"target" doc:"addresses and networks with commas between them, or a host's name; empty for a suppression"`
 	Alerts    AlertSelector `json:"alerts,omitzero" doc:"what a suppression silences"`
 	Group     string        `json:"group,omitempty" doc:"the alert group on which it was given"`

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
@@ -15,10 +14,8 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/background"
-	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/site/policy"
 )
 
@@ -40,32 +37,19 @@ const (
 	pageOrders  = 2000
 )
 
-// Suffix tells apart the policies for one site. A leader of an earlier release rewrites those that it knows, from the orders
-// that it knows.
-type Suffix string
-
-// These are the suffixes.
-const (
-	OnAlerts Suffix = "" // the orders that were given on alert groups
-	// Supplement has the orders that the log of triage lacks, or has with an earlier end. Release 0.6.0 knows it.
-	Supplement Suffix = "-orders"
-	// Addresses and Networks have the blocks of more than one address. An earlier release that blocks on a device refuses
-	// a whole list for one network.
-	Addresses Suffix = "-addresses"
-	Networks  Suffix = "-networks"
-)
-
 // Document identifies a policy that mirrors orders of one kind for one site.
 type Document struct {
-	Kind   string // policy.KindBlocklist or policy.KindSuppress
-	Site   identity.Site
-	Suffix Suffix
-	Page   int // from 1, or 0 for the newest orders
+	Kind string // policy.KindBlocklist or policy.KindSuppress
+	Site identity.Site
+	Page int // from 1, or 0 for the newest orders
+	// suffix is set only in the policies over which releases up to 0.7.0 spread the orders, such as "-networks". No
+	// order goes there, so a [Publisher] empties them once.
+	suffix string
 }
 
 // Name returns the policy's name.
 func (d Document) Name() string {
-	name := policy.TriagePrefix + d.Site.String() + string(d.Suffix)
+	name := policy.TriagePrefix + d.Site.String() + d.suffix
 	if d.Page > 0 {
 		name += fmt.Sprint("-", d.Page)
 	}
@@ -79,29 +63,18 @@ func ParseDocument(kind, name string) (d Document, ok bool) {
 	for _, word := range words[1:] {
 		var err error
 		if d.Page, err = strconv.Atoi(word); err != nil {
-			d.Suffix = Suffix("-" + word)
+			d.suffix = "-" + word
 		}
 	}
-	isKnown := slices.Contains([]Suffix{OnAlerts, Supplement, Addresses, Networks}, d.Suffix)
-	return d, isKnown && d.Name() == name && (kind == policy.KindBlocklist || kind == policy.KindSuppress)
+	return d, d.Name() == name && (kind == policy.KindBlocklist || kind == policy.KindSuppress)
 }
 
-// Document returns the policy in which the order's owner mirrors it first. For networks and addresses, it is that of the
-// networks.
+// Document returns the policy in which the order's owner mirrors it first.
 func (o *Order) Document() Document {
-	d := Document{Kind: policy.KindBlocklist, Site: o.Site}
-	switch {
-	case o.Action == blockstate.Block && slices.ContainsFunc(o.Prefixes(), func(p netip.Prefix) bool { return !p.IsSingleIP() }):
-		d.Suffix = Networks
-	case o.Action == blockstate.Block && !o.Address().IsValid():
-		d.Suffix = Addresses
-	case o.Group == "":
-		d.Suffix = Supplement
-	}
 	if o.Action == Suppress {
-		d.Kind = policy.KindSuppress
+		return Document{Kind: policy.KindSuppress, Site: o.Site}
 	}
-	return d
+	return Document{Kind: policy.KindBlocklist, Site: o.Site}
 }
 
 // Policies issues the documents of this site.
@@ -119,7 +92,6 @@ type Publisher struct {
 	// ListSites returns this site and those below it. It is called only for orders that exclude some of them.
 	ListSites func() ([]identity.Site, error)
 
-	leader       ability.Level // that of an earlier release which leads, while a follower publishes beside it
 	issued       map[Document]string
 	issuedReadAt time.Time // zero means that issued is stale
 	sections     map[sectionKey]*section
@@ -159,31 +131,6 @@ func (p *Publisher) NewJob() background.Job {
 	}
 }
 
-// NewFollowerJob returns the job that keeps current the policies which a leader of an earlier release does not know.
-func (p *Publisher) NewFollowerJob(readLeaderLevel func() ability.Level) background.Job {
-	follower := *p
-	job := follower.NewJob()
-	job.Name = "issue orders beside an earlier release"
-	job.EveryNode = true
-	job.Pass = func(ctx context.Context) (time.Duration, error) {
-		follower.leader = readLeaderLevel()
-		if !follower.leader.Lacks(ability.OrderNetworks) {
-			follower.sections = nil
-			return compareInterval, nil
-		}
-		// Another follower may have issued them.
-		follower.Store.cfg.WaitApplied(ctx)
-		follower.issuedReadAt = time.Time{}
-		return compareInterval, follower.publish(ctx)
-	}
-	return job
-}
-
-func (p *Publisher) isLeftToLeader(d Document) bool {
-	isRewritten := d.Suffix == OnAlerts || d.Suffix == Supplement && p.leader.Can(ability.KeepOrders)
-	return p.leader != ability.Unknown && d.Page == 0 && isRewritten
-}
-
 func (p *Publisher) publish(ctx context.Context) error {
 	cfg := &p.Store.cfg
 	changed := map[Document]bool{}
@@ -204,12 +151,15 @@ func (p *Publisher) publish(ctx context.Context) error {
 	if err := p.updateSections(changed, isWhole); err != nil {
 		return err
 	}
-	// The lower tiers and the pages come first, so that a line is in its new place before it leaves the old one.
-	sequence := func(a, b Document) int { return cmp.Or(compareTiers(b.Site, a.Site), b.Page-a.Page) }
+	// The lower tiers and the pages come first and the suffixes last, so that a line is in its new place before it
+	// leaves the old one.
+	sequence := func(a, b Document) int {
+		return cmp.Or(cmp.Compare(a.suffix, b.suffix), compareTiers(b.Site, a.Site), b.Page-a.Page)
+	}
 	var errs []error
 	for _, d := range slices.SortedFunc(maps.Keys(changed), sequence) {
 		body := p.joinBody(d)
-		if body == p.issued[d] || p.isLeftToLeader(d) || !cfg.Tree.Contains(cfg.Site, d.Site) {
+		if body == p.issued[d] || !cfg.Tree.Contains(cfg.Site, d.Site) {
 			continue
 		}
 		if err := p.Policies.Issue(ctx, d, body); err != nil {
@@ -315,18 +265,11 @@ func (p *Publisher) writeSection(key sectionKey, list []*Order) (_ *section, err
 // addLines adds nothing for an order that has only a host's name or is for one device.
 func (s *section) addLines(o *Order, page int) {
 	d := o.Document()
-	isExtended := slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == Extend })
-	add := func(d Document, line string) {
-		s.lines[d] = append(append(s.lines[d], line...), '\n')
-		if isExtended && d.Suffix == OnAlerts && d.Page == 0 {
-			d.Suffix = Supplement
-			s.lines[d] = append(append(s.lines[d], line...), '\n')
-		}
-	}
 	if o.Action == Suppress {
-		add(d, formatSuppression(o))
+		s.lines[d] = fmt.Appendln(s.lines[d], formatSuppression(o))
+		return
 	}
-	if o.Action == Suppress || o.Device != "" {
+	if o.Device != "" {
 		return
 	}
 	d.Page = page
@@ -335,11 +278,7 @@ func (s *section) addLines(o *Order, page int) {
 		line.Site = o.Site.String()
 	}
 	for _, line.Prefix = range o.Prefixes() {
-		into := d
-		if d.Suffix == Networks && line.Prefix.IsSingleIP() {
-			into.Suffix = Addresses
-		}
-		add(into, line.String())
+		s.lines[d] = fmt.Appendln(s.lines[d], line.String())
 	}
 }
 

@@ -10,7 +10,6 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/node/site/policy"
 )
 
@@ -23,45 +22,42 @@ func (f fakePolicies) Issue(_ context.Context, d Document, body string) error {
 	return nil
 }
 
-func TestAFollowerMirrorsTheOrdersThatAnOldLeaderLacks(t *testing.T) {
+func TestTheListsOfEarlierReleasesAreEmptiedOnceWithoutAGap(t *testing.T) {
 	store := newStore(newLog(t, 1<<20), &fakeTriage{})
-	withoutAlert, onAlert, extended := newBlock("203.0.113.1"), newBlock("203.0.113.2"), newBlock("203.0.113.3")
-	onAlert.Group, extended.Group = "440106-a", "440106-b"
-	must(store.Commit(t.Context(), Change{Verb: Give, Until: time.Now().Add(time.Hour)}, withoutAlert, onAlert, extended))
-	must(store.Commit(t.Context(), Change{Verb: Extend, Until: time.Now().Add(2 * time.Hour)}, extended))
-
-	const leadersBody = "# written by the leader"
-	policies := fakePolicies{onAlert.Document(): leadersBody}
-	leader := ability.Current
-	job := (&Publisher{Store: store, Policies: policies}).NewFollowerJob(func() ability.Level { return leader })
-	wantSupplement := func(want ...*Order) {
-		t.Helper()
-		must(job.Pass(t.Context()))
-		got := policies[Document{Kind: policy.KindBlocklist, Site: county, Suffix: Supplement}]
-		for _, o := range want {
-			if !strings.Contains(got, o.Target) {
-				t.Errorf("got the supplement %q, want %s in it", got, o.Target)
-			}
+	single, several := newBlock("203.0.113.1"), newBlock("198.51.100.0/24,203.0.113.5")
+	must(store.Commit(t.Context(), Change{Verb: Give, Until: time.Now().Add(time.Hour)}, single, several))
+	policies := &meteredPolicies{fakePolicies: fakePolicies{}, t: t, wanted: single.Target}
+	for name, line := range map[string]string{
+		"triage-440106-orders":    "203.0.113.1 at 440106\n",
+		"triage-440106-orders-1":  "203.0.113.2 at 440106\n", // its order has been lifted
+		"triage-440106-addresses": "203.0.113.5 at 440106\n",
+		"triage-440106-networks":  "198.51.100.0/24 at 440106\n",
+	} {
+		d, ok := ParseDocument(policy.KindBlocklist, name)
+		if !ok {
+			t.Fatalf("ParseDocument(%s) fails, want a document", name)
 		}
-		if strings.Count(got, " at ") != len(want) || policies[onAlert.Document()] != leadersBody {
-			t.Errorf("got %v, want %d orders in the supplement, and the leader's policy unchanged", policies, len(want))
+		policies.fakePolicies[d] = documentHeader + line
+	}
+	publish := func() { must((&Publisher{Store: store, Policies: policies}).NewJob().Pass(t.Context())) }
+
+	publish()
+	for d, body := range policies.fakePolicies {
+		want := 0
+		if d.Name() == "triage-440106" {
+			want = 3
+		}
+		if got := strings.Count(body, " at "); got != want {
+			t.Errorf("%s has %d lines, want %d: %q", d.Name(), got, want, body)
 		}
 	}
-	wantSupplement()
-	leader = 5
-	wantSupplement(withoutAlert, extended)
-	must(store.Commit(t.Context(), Change{Verb: Lift}, withoutAlert))
-	wantSupplement(extended)
-
-	leader = 6
-	must(store.Commit(t.Context(), Change{Verb: Give, Until: time.Now().Add(time.Hour)},
-		newBlock("203.0.113.4"), newBlock("198.51.100.0/24,203.0.113.5")))
-	wantSupplement(extended)
-	for suffix, want := range map[Suffix]string{Networks: "198.51.100.0/24 at ", Addresses: "203.0.113.5 at "} {
-		got := policies[Document{Kind: policy.KindBlocklist, Site: county, Suffix: suffix}]
-		if !strings.Contains(got, want) || strings.Count(got, " at ") != 1 {
-			t.Errorf("beside release 0.6.0: got %q in %s, want only %q", got, suffix, want)
-		}
+	if !policies.has("198.51.100.0/24") || !policies.has("203.0.113.5") {
+		t.Errorf("got %v, want the network and the address of the second order", policies.fakePolicies)
+	}
+	policies.bytes = 0
+	publish()
+	if policies.bytes != 0 {
+		t.Errorf("the next leader issues %d bytes, want none", policies.bytes)
 	}
 }
 
@@ -144,10 +140,10 @@ func TestAnOrderWithAnExclusionHasOneLineInEachPolicy(t *testing.T) {
 		}
 	}
 	want := map[string]string{
-		"triage-440000-orders": "203.0.113.9 at 440000",
-		"triage-440100-orders": "203.0.113.9 at 440100",
-		"triage-440111-orders": "203.0.113.9",
-		"triage-440300-orders": "203.0.113.9",
+		"triage-440000": "203.0.113.9 at 440000",
+		"triage-440100": "203.0.113.9 at 440100",
+		"triage-440111": "203.0.113.9",
+		"triage-440300": "203.0.113.9",
 	}
 	if !maps.Equal(got, want) {
 		t.Errorf("got %v, want %v", got, want)

@@ -250,7 +250,7 @@ func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*O
 			changes[i].change.Until = o.Until
 		}
 	}
-	// Earlier releases read only the undo. It comes first, because a lift that is interrupted after it is still adopted.
+	// The undo in triage comes first, because a lift that is interrupted after it is still adopted.
 	var errUndo error
 	for _, o := range list {
 		if change.Verb == Lift && o.Group != "" {

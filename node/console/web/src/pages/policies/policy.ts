@@ -28,15 +28,15 @@ export const policyStates = [
 
 /**
  * Returns a label with a policy's kind and name. Names that the server generates are not shown as they are: "site" and
- * "traces" are omitted, and "triage-CODE" is shown as coming from the alert triage of the site CODE.
+ * "traces" are omitted, and "triage-CODE" is shown as the orders for the site CODE.
  */
 export function policyLabel(p: PolicyRef): string {
   const kind = translateValue('policies.kind', p.kind)
   if (p.kind === 'builtin' && p.name === 'site') return kind
   if (p.kind === 'watch' && p.name === 'traces') return kind
-  const [, site, suffix] = /^triage-(\d{6,12})(-orders)?$/.exec(p.name) ?? []
+  const [, site] = /^triage-(\d{6,12})$/.exec(p.name) ?? []
   if (!site) return `${kind} ${p.name}`
-  return t(suffix ? 'policies.from_orders' : 'policies.from_triage', { kind, site: nameOf(site) })
+  return t('policies.from_orders', { kind, site: nameOf(site) })
 }
 export const policyLink = (p: PolicyRef) => ({
   name: 'policy',

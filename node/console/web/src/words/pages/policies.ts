@@ -39,7 +39,6 @@ export default {
     size: ['大小', 'Size'],
     state: ['生效情况', 'Status'],
     from_orders: ['{kind}（{site}的指令）', '{kind} (orders for {site})'],
-    from_triage: ['{kind}（{site}告警处置）', '{kind} (triage of {site})'],
     everywhere: ['全部站点', 'All sites'],
     with_children: ['{names}及其下级', '{names} and child sites'],
     none: ['暂无策略', 'No policies yet'],
