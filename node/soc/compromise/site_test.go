@@ -73,10 +73,7 @@ func newTestSite(t *testing.T, site identity.Site) *testSite {
 		return &acts.Log{Site: site, Ledger: handle, Sealer: must(gmcrypto.NewSealer(make([]byte, 16))), Logger: logger}
 	}
 	log := &decisionlog.Log{
-		History: &decisionlog.History{
-			Expiring:  open(acts.Kinds(), acts.NewTableWithQuota(testHistoryBytes)),
-			CanBundle: func(identity.Site) bool { return true },
-		},
+		History:    &decisionlog.History{Expiring: open(acts.Kinds(), acts.NewTableWithQuota(testHistoryBytes))},
 		Lasting:    open(acts.LastingKinds(), acts.NewLastingTable()),
 		Neighbours: func() ([]identity.Site, error) { return nil, nil },
 	}

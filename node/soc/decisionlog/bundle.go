@@ -28,7 +28,7 @@ type bundle struct {
 	BodyStart []byte   `json:"start"`
 	BodyEnds  [][]byte `json:"ends"`
 	Keys      []string `json:"keys"`
-	// IDs are those that the acts have when stored singly, so that an undo stays valid if the bundle is expanded.
+	// IDs are those that the acts would have if they were stored singly. An undo refers to them.
 	IDs []string `json:"ids"`
 
 	act acts.Act // has the origin and the times of all members

@@ -20,8 +20,6 @@ const maxCachedActs = 200_000
 // the expiring log, and is safe for concurrent use.
 type History struct {
 	Expiring *acts.Log
-	// CanBundle reports whether every node that holds the cases of a site reads bundles. If it is nil, none is made.
-	CanBundle func(home identity.Site) bool
 
 	mu sync.Mutex
 	// cache holds the members of bundles, by the bundle's case and the member's key. It is valid for the log at
@@ -139,7 +137,7 @@ func (h *History) Changes(after uint64, each func(acts.Case, identity.Site)) (ui
 	return next, nil
 }
 
-// Follow implements actlog.Log. It passes an act twice if its bundle has been expanded.
+// Follow implements actlog.Log. It passes an act twice if an earlier release has also stored it singly.
 func (h *History) Follow(after uint64, wanted func(string) bool, each func(acts.Act)) (uint64, error) {
 	isWanted := func(topic string) bool { return wanted(strings.TrimPrefix(topic, bundlePrefix)) }
 	return h.Expiring.Follow(after, isWanted, func(a acts.Act) {
@@ -197,7 +195,7 @@ func (h *History) Append(ctx context.Context, auditLabel string, drafts ...acts.
 	}
 	for key, members := range candidates {
 		earlier := earlierBundles[key.Case]
-		if len(members) < minBundleActs || isCaseFull(h.Expiring, earlier) || h.CanBundle == nil || !h.CanBundle(key.Home) {
+		if len(members) < minBundleActs || isCaseFull(h.Expiring, earlier) {
 			continue
 		}
 		body, err := encodeBundle(members)

@@ -10,7 +10,6 @@ import (
 	"fengsui/cascade/acts"
 	"fengsui/cascade/acts/actlog"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 )
 
 func expectClosed(t *testing.T, log actlog.Log, drafts []acts.Draft, ids []string) {
@@ -45,63 +44,49 @@ func TestABulkActionIsStoredOnce(t *testing.T) {
 	}
 }
 
-func TestBundlesAreMadeOnlyForSitesThatReadThem(t *testing.T) {
+func TestABulkActionReachesTheParentAsOneAct(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		middle := newTestSite(t, city, 0)
-		bottom := newTestSite(t, county, 0)
-		bottom.joinParent(middle)
-		maintain := func(s *testSite) {
-			must(0, s.readers.Maintain(t.Context()))
-			advance(expansionDelay)
-		}
-		early := draftClosings(0, 50)
-		earlyIDs := must(bottom.Append(t.Context(), "close", early...))
+		parent := newTestSite(t, city, 0)
+		child := newTestSite(t, county, 0)
+		child.joinParent(parent)
+		drafts := draftClosings(0, 50)
+		ids := must(child.Append(t.Context(), "close", drafts...))
 		advance(time.Second)
-		expectClosed(t, middle.expiring, early, earlyIDs)
-
-		maintain(middle)
-		if middle.readers.CanBundle(county) {
-			t.Error("the city bundles for a county that has not announced itself")
+		expectClosed(t, parent, drafts, ids)
+		if got := must(parent.expiring.End()); got != 1 {
+			t.Errorf("the city stores %d acts, want one bundle", got)
 		}
-		late := draftClosings(50, 50)
-		lateIDs := must(bottom.Append(t.Context(), "close", late...))
-		maintain(bottom)
-		maintain(bottom)
-		expectClosed(t, middle, late, lateIDs)
-		if got := must(middle.expiring.End()); got != 51 {
-			t.Errorf("the city stores %d acts, want 50 and one bundle", got)
-		}
-
-		top := newTestSite(t, province, 0) // of an earlier release
-		middle.joinParent(top)
-		maintain(middle)
-		maintain(bottom)
-		maintain(bottom)
-		expectClosed(t, top.expiring, late, lateIDs)
-		expectClosed(t, middle, late, lateIDs)
 	})
 }
 
-func TestALevelCountsBeforeAnAnnouncement(t *testing.T) {
+func TestABundleThatWasAlsoStoredSinglyIsReadOnce(t *testing.T) {
+	s := newTestSite(t, county, 0)
+	drafts := draftClosings(0, 50)
+	ids := must(s.Append(t.Context(), "close", drafts...))
+	var repeats []acts.Draft
+	for _, list := range must(s.Read(listCases(drafts)...)) {
+		a := list[0]
+		repeats = append(repeats, acts.Draft{Case: a.Case, Body: a.Body, At: a.At, Expires: a.Expires, Unjudged: true})
+	}
+	must(s.expiring.Append(t.Context(), "repeat", repeats...))
+	expectClosed(t, s, drafts, ids)
+}
+
+func TestTheAnnouncementsOfAnEarlierReleaseDoNotPileUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		middle := newTestSite(t, city, 0)
-		bottom := newTestSite(t, county, 0)
-		bottom.joinParent(middle)
-		expect := func(level ability.Level, want bool) {
-			t.Helper()
-			middle.heard = map[identity.Site]ability.Level{county: level}
-			if got := middle.readers.CanBundle(county); got != want {
-				t.Errorf("CanBundle for a county of level %d = %t, want %t", level, got, want)
+		parent := newTestSite(t, city, 0)
+		child := newTestSite(t, county, 0)
+		child.joinParent(parent)
+		announcements := acts.Case{Topic: announcementTopic, Home: county, Key: "site"}
+		for range 3 {
+			must(child.Lasting.Append(t.Context(), "announce", acts.Draft{Case: announcements, Body: []byte("{}"), Unjudged: true}))
+			advance(time.Minute)
+			before := len(must(parent.Lasting.Read(announcements))[0])
+			must(0, parent.ReleaseEnded(t.Context(), func(acts.Case, []acts.Act) bool { return false }))
+			if after := len(must(parent.Lasting.Read(announcements))[0]); before != 1 || after != 0 {
+				t.Fatalf("the city has %d announcements and then %d, want 1 and 0", before, after)
 			}
 		}
-		expect(ability.Current, true)
-		expect(6, false) // it may be on trial
-
-		must(0, bottom.readers.Maintain(t.Context()))
-		advance(time.Second)
-		expect(6, true)
-		expect(ability.Unknown, true)
-		expect(5, false) // it has gone back since its announcement
 	})
 }
 

@@ -17,7 +17,6 @@ import (
 	"fengsui/federation/fsm/fsmtest"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 )
 
 const (
@@ -34,10 +33,7 @@ type testSite struct {
 	*Log
 	t          *testing.T
 	expiring   *acts.Log
-	readers    *Readers
-	parent     identity.Site
 	neighbours []identity.Site
-	heard      map[identity.Site]ability.Level // the levels that heartbeats have brought
 }
 
 func must[T any](v T, err error) T {
@@ -66,22 +62,13 @@ func newTestSite(t *testing.T, code identity.Site, historyBytes uint64) *testSit
 		Neighbours: func() ([]identity.Site, error) { return s.neighbours, nil },
 	}
 	s.Lasting.Lasting = true
-	s.readers = &Readers{Log: s.Log, ReadLevels: func() Locator { return s.locate }}
-	s.History = &History{Expiring: s.expiring, CanBundle: s.readers.CanBundle}
+	s.History = &History{Expiring: s.expiring}
 	return s
-}
-
-func (s *testSite) locate(site identity.Site) (ability.Level, identity.Site) {
-	if site == s.Lasting.Site {
-		return ability.Current, s.parent
-	}
-	return s.heard[site], map[identity.Site]identity.Site{county: city}[site]
 }
 
 // joinParent links both logs to those of a parent, and returns a function that ends the links.
 func (s *testSite) joinParent(parent *testSite) (leave func()) {
-	s.parent = parent.Lasting.Site
-	s.neighbours = append(s.neighbours, s.parent)
+	s.neighbours = append(s.neighbours, parent.Lasting.Site)
 	parent.neighbours = append(parent.neighbours, s.Lasting.Site)
 	ctx, cancel := context.WithCancel(s.t.Context())
 	var running sync.WaitGroup

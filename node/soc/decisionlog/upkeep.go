@@ -17,6 +17,9 @@ const (
 	releaseBatch  = 1000 // acts
 	// maxRecentActs is how far back Append looks for a missing copy. Adopt has had time for the earlier acts.
 	maxRecentActs = 4096
+
+	// announcementTopic holds the acts by which sites up to release 0.7.0 say each day that they read bundles.
+	announcementTopic = acts.Down + "bulk-readers"
 )
 
 // SetStandingTopic declares that every act of a topic stands.
@@ -151,7 +154,7 @@ func (l *Log) copyMissing(ctx context.Context, cases []acts.Case) (completed []a
 }
 
 // ReleaseEnded removes the copies of the cases for which hasEnded is true, once the neighbours have them. It also
-// removes the local copies of acts whose origin has sent its own.
+// removes the local copies of acts whose origin has sent its own, and the announcements, which nothing reads.
 func (l *Log) ReleaseEnded(ctx context.Context, hasEnded func(acts.Case, []acts.Act) bool) error {
 	neighbours, err := l.Neighbours()
 	if err != nil {
@@ -167,6 +170,10 @@ func (l *Log) ReleaseEnded(ctx context.Context, hasEnded func(acts.Case, []acts.
 		return err
 	}
 	var releasable []acts.Act
+	isAnnouncement := func(topic string) bool { return topic == announcementTopic }
+	if _, err := l.Lasting.Follow(0, isAnnouncement, func(a acts.Act) { releasable = append(releasable, a) }); err != nil {
+		return err
+	}
 	for c, entries := range byCase {
 		history, copies, err := l.readBoth([]acts.Case{c})
 		if err := cmp.Or(err, ctx.Err()); err != nil {

@@ -12,16 +12,12 @@ import (
 	"fengsui/node/soc/decisionlog"
 )
 
-const (
-	readersInterval = 10 * time.Second
-	reviewInterval  = 10 * time.Second
-)
+const reviewInterval = 10 * time.Second
 
 // openDecisions joins the expiring log with the lasting one.
 func (m *Module) openDecisions(expiring *acts.Log) {
 	m.Decisions = &decisionlog.Log{Lasting: m.tree.LastingLog, Neighbours: m.tree.ListNeighbours}
-	m.readers = &decisionlog.Readers{Log: m.Decisions, Clock: m.Clock, ReadLevels: m.tree.ReadLevels}
-	m.Decisions.History = &decisionlog.History{Expiring: expiring, CanBundle: m.readers.CanBundle}
+	m.Decisions.History = &decisionlog.History{Expiring: expiring}
 	m.Health.Add("decisions", m.checkDecisions)
 }
 
@@ -33,16 +29,10 @@ func (m *Module) checkDecisions(context.Context) (telemetry.State, string) {
 	return telemetry.OK, strings.Join(problems, "; ")
 }
 
-// runGroups loads alert groups, reviews their marks, and keeps the bulk actions on them readable for all sites, until ctx ends.
+// runGroups loads alert groups and reviews their marks, until ctx ends.
 func (m *Module) runGroups(ctx context.Context) error {
 	ctx, group := task.WithContext(ctx)
 	defer group.Close()
-	group.Go(func() {
-		m.Jobs.Run(ctx, background.Job{
-			Name: "share bulk actions",
-			Pass: background.Every(readersInterval, m.readers.Maintain),
-		})
-	})
 	group.Go(func() {
 		m.Jobs.Run(ctx, background.Job{
 			Name: "review false positives",

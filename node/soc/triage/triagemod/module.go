@@ -39,7 +39,6 @@ type Module struct {
 	HistoryBytes uint64
 	// Decisions holds the acts on alert groups and hosts.
 	Decisions *decisionlog.Log
-	readers   *decisionlog.Readers
 
 	mesh      *mesh.Mesh
 	tree      *tree.Tree
