@@ -15,7 +15,7 @@ import (
 )
 
 const (
-	// parentTimeout is how long a site waits for a result from above. A parent of release 0.5.0 sends none.
+	// parentTimeout is how long a site waits for a result from above.
 	parentTimeout = time.Minute
 	// traceTimeout is how long an address waits for its events; see lacksEvents.
 	traceTimeout = 10 * time.Second
@@ -101,10 +101,8 @@ func (svc *Service) listDemands(hosts []compromise.HostFacts) (map[fact.Key]*dem
 		}
 	}
 	maps.DeleteFunc(demands, func(key fact.Key, d *demand) bool {
-		// A site of release 0.6.0 searches, but issues no watch.
-		report, isSearchedAbove := svc.findReport(key)
-		needsWatch := !report.IssuesWatch && report.Prevalence.IsRare() && !key.IsPersonal()
-		return isSearchedAbove && !needsWatch && d.noticedAt.IsZero()
+		_, isSearchedAbove := svc.findReport(key)
+		return isSearchedAbove && d.noticedAt.IsZero()
 	})
 	return demands, err
 }

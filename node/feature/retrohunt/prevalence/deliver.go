@@ -32,7 +32,7 @@ const (
 type Report struct {
 	Key        fact.Key        `json:"key"`
 	Prevalence fact.Prevalence `json:"prevalence"`
-	// IssuesWatch is set by the releases that issue the rare facts as a list; see package watch.
+	// IssuesWatch is always set. Without it, a site of release 0.7.0 would search and watch for the fact itself.
 	IssuesWatch bool `json:"watch,omitempty"`
 	// The receiver takes these from the act.
 	Origin identity.Site `json:"origin,omitempty"`

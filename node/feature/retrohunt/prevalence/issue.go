@@ -52,9 +52,7 @@ type issuedList struct {
 
 // shareDemands hands the demands to the other jobs. The caller must not modify them afterwards.
 func (svc *Service) shareDemands(demands map[fact.Key]*demand) {
-	if svc.demands.Swap(&demands) == nil {
-		task.Signal(svc.wakeGapFiller)
-	}
+	svc.demands.Store(&demands)
 	task.Signal(svc.wakeIssuer)
 }
 

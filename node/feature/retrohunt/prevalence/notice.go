@@ -23,7 +23,7 @@ import (
 const (
 	maxFactsOfNotices = 2000
 	maxNoticeFacts    = 200
-	noticeRetention   = 8 * day // covers oldSiteAges
+	noticeRetention   = 8 * day
 
 	maxExpandedAddresses = 64
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"maps"
 	"slices"
 	"time"
 
@@ -12,7 +11,6 @@ import (
 
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/internal/timeutil"
 	"fengsui/node/soc/compromise/fact"
 )
@@ -30,9 +28,6 @@ const (
 	firstRetryDelay = 2 * time.Second
 	maxRetryDelay   = time.Hour
 )
-
-// oldSiteAges are the ages of a search at which it is repeated at a site whose release keeps no watch. The list is read-only.
-var oldSiteAges = []time.Duration{15 * time.Second, 2 * time.Minute, time.Hour, day, 3 * day, 7 * day}
 
 // scheduler holds the state of the job that searches the whole tree.
 type scheduler struct {
@@ -138,13 +133,10 @@ func (svc *Service) searchTree(ctx context.Context, batch []*Entry, demands map[
 	})
 }
 
-// gapFiller holds the state of the job that asks sites one at a time: those that were missing, and those without a watch.
+// gapFiller holds the state of the job that asks the sites that were missing, one at a time.
 type gapFiller struct {
 	*Service
 	retries map[identity.Site]*retry
-	// repeats holds the facts whose search is due again at each site without a watch. It is complete until repeatedAt.
-	repeats    map[identity.Site]map[fact.Key]bool
-	repeatedAt time.Time
 }
 
 // retry holds the progress at one site since it became reachable.
@@ -156,7 +148,7 @@ type retry struct {
 }
 
 func (svc *Service) newGapFiller() *gapFiller {
-	return &gapFiller{Service: svc, retries: map[identity.Site]*retry{}, repeats: map[identity.Site]map[fact.Key]bool{}}
+	return &gapFiller{Service: svc, retries: map[identity.Site]*retry{}}
 }
 
 func (g *gapFiller) pass(ctx context.Context) (time.Duration, error) {
@@ -166,74 +158,31 @@ func (g *gapFiller) pass(ctx context.Context) (time.Duration, error) {
 			missing[site] = append(missing[site], e)
 		}
 	}
-	repeated, wait := g.listRepeats()
-	if len(missing)+len(repeated)+len(g.repeats)+len(g.retries) == 0 {
-		return wait, nil
+	if len(missing)+len(g.retries) == 0 {
+		return idleInterval, nil
 	}
 	sites, err := g.cfg.ListSites()
 	if err != nil {
 		return 0, err
 	}
 	retries := map[identity.Site]*retry{}
-	repeats := map[identity.Site]map[fact.Key]bool{}
 	for _, site := range sites {
 		code := identity.Site(site.Site)
-		due := map[fact.Key]bool{}
-		if site.AbilityLevel.Lacks(ability.KeepWatch) && !site.Limits.ByFiles {
-			maps.Copy(due, g.repeats[code])
-			maps.Copy(due, repeated)
-		}
-		keys := slices.AppendSeq(listKeys(missing[code]), maps.Keys(due))
-		if site.CanBeAsked() && !site.ThirdParty && len(keys) > 0 {
+		if site.CanBeAsked() && !site.ThirdParty && len(missing[code]) > 0 {
 			retries[code] = cmp.Or(g.retries[code], &retry{backoff: task.Backoff{First: firstRetryDelay, Max: maxRetryDelay}})
-			asked, searchErr := g.retrySite(ctx, code, retries[code], keys)
-			err = errors.Join(err, searchErr)
-			for _, key := range asked {
-				delete(due, key)
-			}
-		}
-		if len(due) > 0 {
-			repeats[code] = due
+			err = errors.Join(err, g.retrySite(ctx, code, retries[code], listKeys(missing[code])))
 		}
 	}
-	g.retries, g.repeats = retries, repeats
-	return min(wait, gapPollInterval), err
+	g.retries = retries
+	return gapPollInterval, err
 }
 
-// listRepeats returns the rare facts whose searches have reached one of oldSiteAges since the last call, and the time
-// until the next does.
-func (g *gapFiller) listRepeats() (keys map[fact.Key]bool, wait time.Duration) {
-	demands := g.demands.Load()
-	if demands == nil {
-		return nil, idleInterval
-	}
-	now := time.Now()
-	keys = map[fact.Key]bool{}
-	wait = idleInterval
-	for _, e := range g.listEntries() {
-		if e.SearchedAt.IsZero() || !e.Prevalence.IsRare() || !(*demands)[e.Key.Fold()].isActive() {
-			continue
-		}
-		for _, age := range oldSiteAges {
-			switch dueAt := e.SearchedAt.Add(age); {
-			case dueAt.After(now):
-				wait = min(wait, dueAt.Sub(now))
-			case dueAt.After(g.repeatedAt):
-				keys[e.Key] = true
-			}
-		}
-	}
-	g.repeatedAt = now
-	return keys, wait
-}
-
-// retrySite asks a site for a batch of the facts, unless it has just failed. It returns the batch.
-func (g *gapFiller) retrySite(ctx context.Context, site identity.Site, r *retry, keys []fact.Key) ([]fact.Key, error) {
+// retrySite asks a site for a batch of the facts, unless it has just failed.
+func (g *gapFiller) retrySite(ctx context.Context, site identity.Site, r *retry, keys []fact.Key) error {
 	if time.Now().Before(r.dueAt) {
-		return nil, nil
+		return nil
 	}
 	slices.SortFunc(keys, compareKeys)
-	keys = slices.Compact(keys)
 	r.offset %= len(keys)
 	batch := slices.Concat(keys[r.offset:], keys[:r.offset])[:min(len(keys), batchSize)]
 	hasAnswered, err := g.searchSite(ctx, site, batch)
@@ -241,7 +190,7 @@ func (g *gapFiller) retrySite(ctx context.Context, site identity.Site, r *retry,
 		r.offset += len(batch)
 		r.dueAt = time.Now().Add(r.backoff.Next())
 	}
-	return batch, err
+	return err
 }
 
 // searchSite searches one site, and reports whether it has answered in full for any fact.

@@ -73,7 +73,7 @@ type search struct {
 	hosts   map[fact.Key]map[identity.Site]*hostSet
 }
 
-// Search finds the hosts that have the facts. It uses only ordinary statistics, which sites answer since release 0.5.0.
+// Search finds the hosts that have the facts. It uses only ordinary statistics.
 func Search(ctx context.Context, query QueryFunc, request Request) map[fact.Key]*Result {
 	s := &search{Request: request, query: query, results: map[fact.Key]*Result{}, hosts: map[fact.Key]map[identity.Site]*hostSet{}}
 	byKind := map[fact.Kind][]fact.Key{}

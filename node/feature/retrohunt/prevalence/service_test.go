@@ -76,10 +76,9 @@ func TestACitySearchesForItselfIfItsParentDoesNot(t *testing.T) {
 	})
 }
 
-func TestOnlyASiteWithoutAWatchIsSearchedAgainUntilTheHostIsClosed(t *testing.T) {
+func TestNoSiteIsSearchedAgainAndTheResultEndsWithTheVerdict(t *testing.T) {
 	testenv.RunInBubble(t, func(t *testing.T) {
 		tree := newIntrudedTree(t)
-		tree.isOld[countyC], tree.isOld[countyD] = true, true
 		top := tree.openSite(province, false).runFor(1)
 		tree.connectHosts(countyB, 2, controlServer.Value, 0)
 		tree.connectHosts(countyC, 1, controlServer.Value, 0)
@@ -88,7 +87,7 @@ func TestOnlyASiteWithoutAWatchIsSearchedAgainUntilTheHostIsClosed(t *testing.T)
 		tree.connectHosts(countyD, 1, controlServer.Value, 0)
 		<-time.After(2 * day)
 		top.runFor(2)
-		tree.checkLeads("440106 10.0.0.1", "440303 10.0.0.1")
+		tree.checkLeads("440106 10.0.0.1")
 		if got := top.cfg.Entries.Len(); got != 0 {
 			t.Errorf("got %d stored results, want none", got)
 		}

@@ -19,7 +19,6 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	siemsearch "fengsui/node/siem/search"
@@ -63,7 +62,6 @@ type fakeTree struct {
 	sent     []lead.Lead
 	isFalse  map[fact.Key]bool
 	policies map[identity.Site]Policy
-	isOld    map[identity.Site]bool
 	maxRows  int
 	searches atomic.Int64 // queries of a whole subtree
 }
@@ -71,7 +69,6 @@ type fakeTree struct {
 func newFakeTree(t *testing.T) *fakeTree {
 	tree := &fakeTree{t: t, statuses: map[identity.Site]string{}, leads: map[string]bool{}, maxRows: wire.QueryRowsMax}
 	tree.policies = map[identity.Site]Policy{}
-	tree.isOld = map[identity.Site]bool{}
 	for _, site := range []identity.Site{province, city, countyA, countyB, countyC, countyD} {
 		tree.statuses[site] = "answered"
 	}
@@ -163,9 +160,6 @@ func (tree *fakeTree) listSites(top identity.Site) (sites []api.TopologySite) {
 		site := api.TopologySite{Site: code.String(), Link: "online"}
 		if tree.statuses[code] == "offline" {
 			site.Link = "offline"
-		}
-		if tree.isOld[code] {
-			site.AbilityLevel = ability.Current - 1
 		}
 		if new(topology.Lineage).Contains(top, code) {
 			sites = append(sites, site)
