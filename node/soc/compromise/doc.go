@@ -2,8 +2,8 @@
 //
 // Sites form a tree. The leader node of each site reads the site's alerts. An alert that is evidence of a compromise
 // (see analyze/evidence) becomes a finding in the record of its host. Records are kept in storage/lwwstore, which signs
-// them and replicates them to the sites above. A site that runs an earlier release keeps no records, so each site above
-// it derives them from its own copies of that site's alerts.
+// them and replicates them to the sites above. A third-party platform keeps no records, so each site above it derives
+// them from its own copies of that platform's alerts.
 //
 // Users' decisions about records are stored in the log of cascade/acts, which is replicated both up and down the tree.
 //
@@ -74,9 +74,9 @@
 //
 // # The watch and leads
 //
-// The facts that sites watch for go down as the policy "watch traces", which names no source. Sites of releases up to
-// 0.6.0 are searched again instead, for a week. Searches run in batches of 50 facts: 30 batches at once, then four a
-// minute. A campaign shows 200 hosts and 64 facts of each site, and counts the rest.
+// The facts that sites watch for go down as the policy "watch traces", which names no source. Searches run in batches
+// of 50 facts: 30 batches at once, then four a minute. A campaign shows 200 hosts and 64 facts of each site, and counts
+// the rest.
 //
 // The narrowest range names an address's site. Whole private blocks such as 10.0.0.0/8 name nobody, and neither do
 // public ranges that overlap. A private address is another site's only if that site has the flow too, in its alerts,

@@ -12,7 +12,6 @@ import (
 	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api/alertview"
 	"fengsui/node/infra/background"
@@ -289,7 +288,7 @@ func NeedsGroup(a *alertview.Alert) bool {
 // noteOwnRecords reports whether a group comes from a site below that kept its own records when it raised the
 // alert. For any other, such as a third-party platform, this site derives the records.
 func (f *follower) noteOwnRecords(g *triage.Group) bool {
-	keepsRecords := g.Origin != f.cfg.Site && ability.OfAlert(!g.ProofInferred).Can(ability.KeepHostRecords)
+	keepsRecords := g.Origin != f.cfg.Site && !g.ProofInferred
 	if keepsRecords {
 		f.keepsRecords[g.Origin] = time.Now()
 	}
