@@ -177,7 +177,6 @@ func (c *caseState) deliveryReceipt(sent *event) (*event, error) {
 	if unchanged && !e.Delivery.Next.IsZero() {
 		return nil, nil
 	}
-	e.Text = deliveryTexts[e.Delivery.State].ZH // earlier releases do not know Delivery, and show this text
 	return e, nil
 }
 
