@@ -23,7 +23,7 @@ const (
 )
 
 // A site keeps reportsMax reports. Beside frequentReportsMax, that leaves thirty years of periodic reports. Releases up to
-// 0.5.0 keep legacyReportsMax, and delete no issued report, so both apply until all nodes of a site are upgraded.
+// 0.5.0 kept legacyReportsMax, and deleted no issued report, so both apply to a command without the flag of later ones.
 const (
 	reportsMax       = 25_000
 	legacyReportsMax = 2500
