@@ -3,7 +3,6 @@ package sqltable
 import (
 	"fmt"
 	"hash/fnv"
-	"strconv"
 	"strings"
 	"time"
 
@@ -17,32 +16,6 @@ type watermark struct {
 	Time   time.Time `json:"time,omitzero"`
 	Text   string    `json:"text,omitempty"`
 	Any    bool      `json:"any,omitempty"` // a value has been seen
-}
-
-// advance raises the watermark to next, if next is higher.
-func (w *watermark) advance(next any) {
-	if next == nil {
-		return
-	}
-	w.Any = true
-	switch n := next.(type) {
-	case int64:
-		w.Number = max(w.Number, n)
-	case float64:
-		w.Number = max(w.Number, int64(n))
-	case time.Time:
-		const lastYearInJSON = 9999
-		if n.After(w.Time) && n.Year() <= lastYearInJSON {
-			w.Time = n
-		}
-	default:
-		text := formatValue(next)
-		if i, err := strconv.ParseInt(text, 10, 64); err == nil { // drivers return decimals as text
-			w.Number = max(w.Number, i)
-		} else {
-			w.Text = max(w.Text, text)
-		}
-	}
 }
 
 // formatValue returns a column value as text.

@@ -190,7 +190,6 @@ func (p *pass) storeIfNew(scanned []any, k key, id uint64, isFirstCopy bool) err
 	p.unsavedRows++
 	p.hasChanges = true
 	p.position.Rows[id] = true
-	p.position.Last.advance(values[p.table.keyColumn])
 	return nil
 }
 

@@ -34,8 +34,6 @@ type position struct {
 	Missed    missedRows `json:"missed,omitzero"`
 	// Released is the position in the first format. It is kept until a pass has reached the end of the table.
 	Released *releasedPosition `json:"released,omitempty"`
-	// Last lets a node of an earlier release take the input over without starting at the first row.
-	Last watermark `json:"last"`
 }
 
 // releasedPosition is the first format of the position.
@@ -86,11 +84,12 @@ func (c *Config) parsePosition(text []byte, keyType string) (position, error) {
 		return p, err
 	}
 	slices.Sort(p.Released.Seen)
+	last := p.Released.Last
 	// Releases up to 0.5.0 saved MySQL's position in the input's zone.
 	if c.Driver == MySQL {
-		p.Last.Time = replaceZone(p.Last.Time, time.UTC)
+		last.Time = replaceZone(last.Time, time.UTC)
 	}
-	switch last := p.Last; {
+	switch {
 	case !last.Any:
 	case !last.Time.IsZero() && c.Driver == SQLite:
 		p.Floor = key{textKey, last.Time.Add(-releasedOverlap).Format(time.DateTime)}
