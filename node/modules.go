@@ -167,7 +167,7 @@ func assemble(opt Options) *Node {
 			n.collector, dispatch, intel, n.events, nodeStatusAPI{n}))
 	reports.Hooks.ListFeeds = n.doctor.ListFeeds
 	remote.Hooks.Diagnose = n.doctor.Diagnose
-	addModule(n, storecatalogmod.New(n.mesh, n.settings, n.events, n.sensor, n.records, search, cases, intel, assets, vulns, n.doctor))
+	addModule(n, storecatalogmod.New(n.settings, n.events, n.sensor, n.records, search, cases, intel, assets, vulns, n.doctor))
 	addModule(n, inusemod.New(inusemod.Sources{
 		Tree: n.tree, Relays: relays, Cases: cases, Intel: intel, Assets: assets, Vulns: vulns, Clouds: clouds,
 		Websites: websites, Files: fileScan, Data: dataSecurity, Business: business, Hosts: hosts, Honeypots: honeypots,

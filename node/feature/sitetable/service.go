@@ -14,7 +14,6 @@ import (
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/internal/ctxsync"
 	"fengsui/node/api"
 	"fengsui/node/storage/docstore"
@@ -200,8 +199,6 @@ func explainDelay(code identity.Site, parent api.TopologySite, age time.Duration
 	switch {
 	case parent.Site == "":
 		return fmt.Sprintf("it waits for %s to join", code)
-	case parent.AbilityLevel.Lacks(ability.RelayInvitations):
-		return fmt.Sprintf("%s runs a release that cannot take this invitation: upgrade that site, or invite there", code)
 	case !parent.IsReachable():
 		return fmt.Sprintf("it waits for %s to be online", code)
 	case min(age, time.Since(parent.Since)) > usualDelay && parent.Carrier != api.CarrierFiles:

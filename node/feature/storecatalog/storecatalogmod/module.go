@@ -24,7 +24,6 @@ import (
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/siem/sensor/sensormod"
 	"fengsui/node/siem/settings/settingsmod"
-	"fengsui/node/site/mesh"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -39,7 +38,6 @@ const (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
-	mesh     *mesh.Mesh
 	settings *settingsmod.Module
 	events   *eventsmod.Module
 	sensor   *sensormod.Module
@@ -50,11 +48,11 @@ type Module struct {
 // New returns the module, not yet open. It gives the catalog a counting function for each class of data. Most of these
 // functions request a page of one item, because they need only the totals that come with the page.
 func New(
-	mesh *mesh.Mesh, settings *settingsmod.Module, events *eventsmod.Module, sensor *sensormod.Module,
+	settings *settingsmod.Module, events *eventsmod.Module, sensor *sensormod.Module,
 	records *recordsmod.Module, search *searchmod.Module, incidents *casesmod.Module, intel *threatintelmod.Module,
 	inventory *assetsmod.Module, vulns *vulnmgmtmod.Module, doctor *doctormod.Module,
 ) *Module {
-	return &Module{mesh: mesh, settings: settings, events: events, sensor: sensor, catalog: storecatalog.Catalog{
+	return &Module{settings: settings, events: events, sensor: sensor, catalog: storecatalog.Catalog{
 		// doctor.Nodes asks each node of the site for a report on its machine and capture interfaces.
 		Nodes: doctor.Nodes, Events: search.CountByNode,
 		Alerts: func(ctx context.Context) (n int, err error) {

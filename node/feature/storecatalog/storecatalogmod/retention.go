@@ -4,7 +4,6 @@ import (
 	"context"
 	"strings"
 
-	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/feature/storecatalog"
@@ -41,11 +40,6 @@ func (m *Module) setPeriod(ctx context.Context, in *SetRetentionInput) ([]Retent
 	period, found := config.FindPeriod(in.Class)
 	if !found {
 		return nil, api.Problemf(api.CodeBadRequest, "", "%.40q is none of the keys %s", in.Class, listClasses())
-	}
-	// An older node would go on deleting by its own period, and as the leader it would do so for all.
-	if m.mesh.SiteLevel().Lacks(ability.FollowSitePeriods) {
-		return nil, api.Problemf(api.CodeRefused, "upgrade all nodes first, or set it in their configuration files",
-			"a node of this site runs a release that does not follow the site's retention")
 	}
 	if err := m.settings.Manager.SetPeriod(ctx, period, in.Body.Days, in.Body.Shorten); err != nil {
 		return nil, err
