@@ -1,7 +1,6 @@
 package remotemgmt
 
 import (
-	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -81,9 +80,6 @@ func setGatewayOptions(g *gateway.Gateway, args []string, readFile func(string) 
 			}
 		}
 		*fields[key] = value
-	}
-	if g.Kind == gateway.SMS && g.Protocol == gateway.MAS {
-		g.Expect = cmp.Or(g.Expect, gateway.ExpectMAS)
 	}
 	g.LegacyTLS, err = strconv.ParseBool(legacyTLS)
 	if err != nil {

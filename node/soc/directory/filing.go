@@ -29,8 +29,7 @@ const (
 	fullFilingInterval = 7 * 24 * time.Hour
 )
 
-// emptyAttributePlaceholder is filed in place of an empty asset attribute, which a parent on an earlier release would
-// reject.
+// emptyAttributePlaceholder is what releases up to 0.7.0 file in place of an empty asset attribute.
 const emptyAttributePlaceholder = "（未填写）"
 
 // filing is the JSON record that is sent to the sites above. It holds an entry, a removal, or the end of a round. A
@@ -148,9 +147,6 @@ func buildFilings(kind string, d docstore.Difference, mask func(string) string) 
 		case *Asset:
 			if e.Owner != "" {
 				e.Owner = cmp.Or(mask(e.Owner), "***")
-			}
-			for _, detail := range e.optionalAttributes() {
-				*detail = cmp.Or(*detail, emptyAttributePlaceholder)
 			}
 			list = append(list, filing{Asset: e})
 		case *Person:

@@ -271,9 +271,3 @@ func TestAStoredSMSChannelWithoutExpectSendsButIsNeverAccepted(t *testing.T) {
 		t.Errorf("%s; %+v", receipt(n), s)
 	}
 }
-
-func TestAMASChannelIsStoredWithTheAnswerToExpect(t *testing.T) {
-	if c := sure(newRoom(t, gatewaytest.MAS(t).Gateway).channels.Get(gateway.SMS)); c.Expect != gateway.ExpectMAS {
-		t.Errorf("%+v", c)
-	}
-}

@@ -207,10 +207,6 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 	case c.Local && !isOperator:
 		return docstore.Invalidf("a channel on the node's own machine is set up at the node's command line")
 	}
-	// Expect is the text that marks a successful response. It is fixed for MAS, China Mobile's SMS gateway service.
-	if c.Kind == gateway.SMS && c.Protocol == gateway.MAS {
-		c.Expect = cmp.Or(c.Expect, gateway.ExpectMAS)
-	}
 	// Validate only a new or changed gateway, so that an invalid one that an earlier release stored can still be
 	// switched on and off.
 	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) {

@@ -136,7 +136,7 @@ func (g *Gateway) Check() error {
 // checkOptions refuses Expect and LegacyTLS where they would have no effect.
 func (g *Gateway) checkOptions() error {
 	isMAS := g.Kind == SMS && g.Protocol == MAS
-	usesExpect := g.Kind == Webhook || g.Kind == SMS && !isMAS || isMAS && g.Expect == ExpectMAS
+	usesExpect := g.Kind == Webhook || g.Kind == SMS && !isMAS || isMAS && g.Expect == storedExpectMAS
 	if g.Expect != "" && !usesExpect {
 		return errors.New("expect is only for webhooks and SMS templates: other channels know their own answers")
 	}

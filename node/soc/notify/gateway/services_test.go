@@ -147,3 +147,11 @@ func TestMailKeepsToItsRFCs(t *testing.T) {
 		}
 	}
 }
+
+func TestAMASGatewayIsValidWithTheExpectThatEarlierReleasesStored(t *testing.T) {
+	g := gatewaytest.MAS(t).Gateway
+	g.Expect = `"rspcod":"success"`
+	if err := g.Check(); err != nil {
+		t.Errorf("Check() = %v, want nil", err)
+	}
+}

@@ -22,12 +22,8 @@ const (
 	// Protocol is a template gateway: its requests are built by filling in the placeholders in Gateway.Body and in the
 	// query of its address.
 	MAS = "mas"
-	// ExpectMAS is stored as Gateway.Expect of every MAS gateway. Gateway.Expect is the text that only a successful
-	// response contains.
-	//
-	// sendMAS does not read Gateway.Expect. The value is stored for older releases without MAS support, which need it
-	// to distinguish a rejection from a success.
-	ExpectMAS = `"rspcod":"success"`
+	// storedExpectMAS is the Gateway.Expect that releases up to 0.7.0 stored for a MAS gateway. It has no effect.
+	storedExpectMAS = `"rspcod":"success"`
 	// ExpectStatus is the value of Gateway.Expect for a gateway that rejects by its HTTP status. Only a login page or an
 	// unmistakable refusal in the response body then counts against it.
 	ExpectStatus = httpreply.StatusOnly
