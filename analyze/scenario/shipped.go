@@ -8,7 +8,7 @@ import (
 )
 
 // shippedFiles holds the scenarios (rules that correlate events) that come with the program, one file for each topic.
-// Those that release 0.3.0 would refuse are in shipped/extended.
+// Those for web attacks, control channels, mail and lateral movement are mostly in shipped/extended.
 //
 // Beside its rule, a scenario in these files has attributes that describe it as a built-in detection; package
 // analyze/builtin/scenarios explains them. They are no part of the scenario language, and [Read] refuses them.
@@ -17,27 +17,26 @@ import (
 var shippedFiles embed.FS
 
 const (
-	portableFiles = "shipped/*.yaml"
+	basicFiles    = "shipped/*.yaml"
 	extendedFiles = "shipped/extended/*.yaml"
 )
 
 const shippedHeader = "# Scenarios that come with Fengsui. docs/en/scenarios.md explains the keys; " +
 	"docs/accuracy.md says what each finds and how often it is wrong.\n"
 
-// Shipped holds the scenarios that earlier releases also accept, as YAML. It can therefore be distributed as a policy
-// to any site, whichever release that site runs.
-var Shipped = shippedText[:portableLength]
+// Shipped holds the basic scenarios, as YAML.
+var Shipped = shippedText[:basicLength]
 
-// AllShipped holds [Shipped], and the scenarios that earlier releases cannot run. Built-in detection runs them all.
+// AllShipped holds [Shipped], and the extended scenarios. Built-in detection runs them all.
 var AllShipped = shippedText
 
-// The portable scenarios come first, so that Shipped and AllShipped share their memory.
-var shippedText, portableLength = joinShipped()
+// The basic scenarios come first, so that Shipped and AllShipped share their memory.
+var shippedText, basicLength = joinShipped()
 
-func joinShipped() (text string, portableLength int) {
-	portable := joinRules(portableFiles)
+func joinShipped() (text string, basicLength int) {
+	basic := joinRules(basicFiles)
 	extended := joinRules(extendedFiles)
-	return shippedHeader + string(portable) + "---\n" + string(extended), len(shippedHeader) + len(portable)
+	return shippedHeader + string(basic) + "---\n" + string(extended), len(shippedHeader) + len(basic)
 }
 
 // ShippedAttributes returns the attributes of the scenarios in [AllShipped], by the scenario's name and then by key.
@@ -47,7 +46,7 @@ func joinShipped() (text string, portableLength int) {
 func ShippedAttributes() map[string]map[string]string {
 	all := map[string]map[string]string{}
 	var name string
-	for _, text := range append(readShippedFiles(portableFiles), readShippedFiles(extendedFiles)...) {
+	for _, text := range append(readShippedFiles(basicFiles), readShippedFiles(extendedFiles)...) {
 		for len(text) > 0 {
 			var entry []byte
 			entry, text = cutEntry(text)

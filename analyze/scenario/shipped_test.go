@@ -15,7 +15,7 @@ import (
 func TestShippedAttributesAreReadAsYAML(t *testing.T) {
 	got := ShippedAttributes()
 	count := 0
-	for _, text := range append(readShippedFiles(portableFiles), readShippedFiles(extendedFiles)...) {
+	for _, text := range append(readShippedFiles(basicFiles), readShippedFiles(extendedFiles)...) {
 		file, problem := yamltext.Parse(text)
 		if problem != nil {
 			t.Fatal(problem)

@@ -50,6 +50,6 @@ func (f *facts) childSiteFindings() []api.Finding {
 			"waiting for a new key"),
 		checkSites(newFinding("sites-known", "下级健康上报", "Reports from below").metIf(true, "%d 个下级均正常上报",
 			"all %d sites below report their health", below.Count),
-			below.Unknown, nil, api.Unknown, "失联或版本较旧，状况未知", "offline or on an older release, so unknown"),
+			below.Unknown, nil, api.Unknown, "失联或尚未上报，状况未知", "offline or yet to report, so unknown"),
 	)
 }

@@ -149,8 +149,7 @@ func (d *delivery) pollMISP(ctx context.Context, session *client.Client, doc *so
 			d.losses.Add("event", "is in the manifest and cannot be read", e.id+": "+err.Error())
 			d.incomplete = true
 		}
-		// Never move the cursor into the future. Older releases of this program go by the cursor alone, and would skip
-		// every event before it.
+		// Never move the cursor into the future, or new events would wait behind the broken ones.
 		if e.sortKey < nowKey {
 			doc.Cursor = max(doc.Cursor, e.sortKey)
 		}

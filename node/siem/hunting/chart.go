@@ -149,7 +149,7 @@ func (c *Chart) plan(w Window) plan {
 	p := newPlan(c.Store, expr, w, rows)
 	p.isTime = c.Kind == KindTime
 	p.ranked = !source.hasStats && !p.isTime
-	// Plain counts need no pipe. They are faster without one, and sites of older releases can answer them.
+	// Plain counts need no pipe. They are faster without one, and third-party platforms can answer them.
 	if !source.hasStats && len(source.rowPipes) == 0 && c.measure() == "count" && !c.Rare {
 		p.request.Expr = source.text
 		p.request.Top = c.Field

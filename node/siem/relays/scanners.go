@@ -43,7 +43,7 @@ type Scanner struct {
 	Site    identity.Site   `json:"site" doc:"which has declared it, and alone can withdraw it"`
 	By      string          `json:"by"`
 	At      time.Time       `json:"at"`
-	Pending []identity.Site `json:"pending,omitempty" doc:"sites below that have not confirmed it: offline, or of an earlier release"`
+	Pending []identity.Site `json:"pending,omitempty" doc:"sites below that have not confirmed it, such as those that are offline"`
 
 	IsInherited bool `json:"inherited,omitempty" doc:"a site above has declared it"`
 

@@ -226,10 +226,7 @@ func (d *document) notes() (notes []api.Wording) {
 		})
 	}
 	if d.source == (rule.Source{}) {
-		notes = append(notes, api.Wording{
-			ZH: "此规则不限日志源。尚未升级的旧版本站点会拒绝它，并显示在下发状态中。",
-			EN: "The rule reads every log source. Sites of earlier releases refuse it, as the policy's status will show.",
-		})
+		notes = append(notes, api.Wording{ZH: "此规则不限日志源。", EN: "The rule reads every log source."})
 	}
 	return notes
 }

@@ -15,8 +15,7 @@ import (
 	"fengsui/node/infra/telemetry"
 )
 
-// roleIdle is the role that a node gossips to the other nodes of its site if it has no source of packets or logs. Older
-// releases never announce this role, so their nodes are assumed to have a source.
+// roleIdle is the role that a node gossips to the other nodes of its site if it has no source of packets or logs.
 const roleIdle = "idle"
 
 // role returns the role that this node gossips: the default role "voter" if it has a source of packets or logs, and

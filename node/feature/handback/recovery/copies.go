@@ -26,7 +26,7 @@ const (
 )
 
 const (
-	// copyRenewalAge keeps the copies alive at a parent of an older release, which expires unknown observations.
+	// copyRenewalAge is when a copy is written again, because it may be sealed with a data key that the site has lost.
 	copyRenewalAge    = 30 * 24 * time.Hour
 	copyCheckInterval = time.Hour
 	copyPause         = 200 * time.Millisecond

@@ -148,7 +148,7 @@ func scenarioShippedCommand() command.Command {
 	return command.Command{
 		Name: "scenario shipped", Args: "[--all]", Summary: "print the built-in scenarios, to edit and issue them",
 		Help: `They run as part of built-in detection. One that is issued replaces the built-in one of its name.
---all adds the scenarios that sites of release 0.3.0 refuse.
+--all adds those for web scans and exploits, control channels and tunnels, mail and lateral movement.
 
     fengsui scenario shipped > scenarios.yaml
     fengsui policy issue scenario base scenarios.yaml`,

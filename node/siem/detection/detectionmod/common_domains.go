@@ -39,7 +39,6 @@ func scenarioCommonCommand() command.Command {
 		Help: `A domain is common when ten of this node's hosts use it, and it has been in use on more than two days.
 Once the list is issued, no site below reports calls to these domains as beacons, so read it first.
 --name names the document; sites that both issue one need different names.
-Release 0.3.0 refuses the document, so issue it as a policy of its own.
 
     fengsui scenario common > common.yaml
     fengsui policy issue scenario common common.yaml` + command.NodeFlagsHelp,

@@ -113,8 +113,8 @@ func (m *Module) withdrawScanner(ctx context.Context, in *api.PathName) (Scanner
 	return ScannerResult{Scanner: scanner, Groups: reopened}, errors.Join(loadErr, err)
 }
 
-// markLateAlerts marks the scanners' alerts that still arrive: from a site that was offline, that runs an earlier release,
-// or that is another vendor's platform.
+// markLateAlerts marks the scanners' alerts that still arrive: from a site that was offline, or that is another
+// vendor's platform.
 func (m *Module) markLateAlerts(ctx context.Context) error {
 	if err := m.markMu.Lock(ctx); err != nil {
 		return err

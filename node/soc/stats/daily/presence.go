@@ -18,7 +18,7 @@ const (
 )
 
 // Presence records the days on which sites were monitoring. A site knows that of itself, and tells the sites above
-// when it reaches them. For a site of an earlier release, these go by what they have seen of it.
+// when it reaches them. For a third-party platform, these go by what they have seen of it.
 //
 // A key is the number of a bitmap and its owner. Each node owns its bitmaps, so that none overwrites another's days.
 type Presence struct {

@@ -19,8 +19,8 @@ export default {
     more_assets: ['等 {n} 项资产', '{n} assets in total'],
     more_entries: ['另有 {n} 个条目', 'and {n} more entries'],
     lists_spare: [
-      '各站点不会因名单封禁自己的网络和资产，但仍会封禁其他站点的地址；尚未升级的站点不作豁免。要切断内部主机，请使用“隔离”。',
-      'Each site spares its own networks and assets, unless it runs an earlier release, and blocks those of other sites. ' +
+      '各站点不会因名单封禁自己的网络和资产，但仍会封禁其他站点的地址。要切断内部主机，请使用“隔离”。',
+      'Each site spares its own networks and assets, and blocks those of other sites. ' +
         'To cut off a host of your own, isolate it.',
     ],
     skipped: {

@@ -126,7 +126,7 @@ export default {
     },
     problems: ['问题', 'Issues'],
     stale: ['站点不在线，以下是最后一次上报', 'Site offline. Showing its last report'],
-    silent: ['未上报：失联、版本较旧或是第三方平台', 'No report: offline, an older release or a third-party platform'],
+    silent: ['未上报：失联或是第三方平台', 'No report: offline or a third-party platform'],
     from_local_copy: ['{status}，取自本级副本', '{status}, from the local copy'],
   },
 } satisfies Words
