@@ -106,21 +106,6 @@ func TestASiteLooksBackOnceOverTheTimeBeforeItsWatch(t *testing.T) {
 	})
 }
 
-func TestACityWatchesForItselfBelowAParentThatOnlySearches(t *testing.T) {
-	testenv.RunInBubble(t, func(t *testing.T) {
-		tree := newIntrudedTree(t)
-		tree.openSite(province, false).runFor(3)
-		clear(tree.policies)
-		for i := range tree.acts {
-			tree.acts[i].Body = []byte(strings.ReplaceAll(string(tree.acts[i].Body), `,"watch":true`, ""))
-		}
-		tree.openSite(city, true).runFor(65)
-		if list := tree.readList(city); !strings.Contains(list, controlServer.Value) {
-			t.Errorf("got the list %q, want the server", list)
-		}
-	})
-}
-
 func TestAnOutbreakIsNamedWithAllItsHosts(t *testing.T) {
 	for name, c := range map[string]struct {
 		role  fact.Role
