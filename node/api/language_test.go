@@ -29,7 +29,7 @@ func askIn(t *testing.T, h http.Handler, who *Caller, language, method, path, bo
 }
 
 func localizedHandler() http.Handler {
-	return Localized(withLegacyRoutes(Handler(Core{}, slog.New(slog.DiscardHandler), func(s *Router) {
+	return Localized(Handler(Core{}, slog.New(slog.DiscardHandler), func(s *Router) {
 		Handle(s, "test", Operation{Method: "POST", Path: Prefix + "/fail", ID: "fail"},
 			func(context.Context, *NoInput) (string, error) {
 				return "", Problemf(CodeBusy, "try again in a moment", "more than %d calls at once", 7)
@@ -51,7 +51,7 @@ func localizedHandler() http.Handler {
 					},
 				}, nil
 			})
-	})))
+	}))
 }
 
 func TestProblemsAreTranslatedForWhoAsks(t *testing.T) {
@@ -83,10 +83,6 @@ func TestProblemsAreTranslatedForWhoAsks(t *testing.T) {
 			&d); err != nil || d.DetailZH != c.want {
 			t.Errorf("%s: %+v, %v", name, d, err)
 		}
-	}
-	if zh, en := askIn(t, h, &Caller{}, "zh", "GET", "/v1/x", ""),
-		askIn(t, h, &Caller{}, "", "GET", "/v1/x", ""); zh.Body.String() != en.Body.String() {
-		t.Errorf("the first release's routes answer %s", zh.Body)
 	}
 }
 

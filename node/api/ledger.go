@@ -64,6 +64,24 @@ type Balances struct {
 	Alerts AlertTotal `json:"alerts"`
 }
 
+// AlertTotal is the reconciliation of all alerts in a ledger, over both classes and every origin.
+type AlertTotal struct {
+	Produced  uint64 `json:"produced"`
+	Delivered uint64 `json:"delivered"`
+	Shed      uint64 `json:"shed"`
+	Pending   uint64 `json:"pending"`
+}
+
+// Add adds a stream to the total if it is a stream of alerts.
+func (t *AlertTotal) Add(stream Balance) {
+	if stream.Class == "alert" || stream.Class == "alarm" {
+		t.Produced += stream.Produced
+		t.Delivered += stream.Delivered
+		t.Shed += stream.Shed
+		t.Pending += stream.Pending
+	}
+}
+
 // HistoryStatus describes the archived history, which is stored in files outside the ledger.
 type HistoryStatus struct {
 	Segments uint64 `json:"segments"`

@@ -108,7 +108,7 @@ const (
 	BodyBytesMax     = 48 << 20 // largest request body of any call; fits a rule set of 32 MiB in base64
 	responseBytesMax = 256 << 20
 	lineBytesMax     = 1 << 20   // one line of the live alert stream
-	headerBytesMax   = 256 << 10 // request headers; large because a paging cursor grows with the number of sites
+	headerBytesMax   = 256 << 10 // request headers, which may hold a search
 	callsMax         = 128       // concurrent calls, including live alert streams
 	callTimeout      = 90 * time.Second
 	BodyTimeout      = 30 * time.Second // for a route to read its whole request body

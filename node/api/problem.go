@@ -97,19 +97,9 @@ func (p *Problem) MarshalJSON() ([]byte, error) {
 
 // UnmarshalJSON implements json.Unmarshaler.
 func (p *Problem) UnmarshalJSON(b []byte) error {
-	var d struct {
-		problemDocument
-		Message string `json:"message"` // sent by a node of the first release
-	}
+	var d problemDocument
 	err := json.Unmarshal(b, &d)
 	*p = Problem{Code: d.Code, Message: d.Detail, Hint: d.Hint}
-	// A node of the first release sends "message" instead of "detail", and knows none of the current routes.
-	if d.Detail == "" && d.Code == CodeNoSuchRoute && d.Message != "" {
-		p.Message = "the node still runs the first release, 7c67176"
-		p.Hint = "restart it with this program, or use its own"
-	} else if d.Detail == "" {
-		p.Message = d.Message
-	}
 	return err
 }
 

@@ -70,7 +70,7 @@ func Open(cfg Config) (*Server, error) {
 	base, stop := context.WithCancelCause(context.Background())
 	s := &Server{cfg: cfg, ln: ln, stop: stop, callSlots: make(chan struct{}, callsMax)}
 	s.http = &http.Server{
-		Handler:           Localized(s.guard(withLegacyRoutes(cfg.Handler))),
+		Handler:           Localized(s.guard(cfg.Handler)),
 		ReadHeaderTimeout: cfg.IOTimeout,
 		IdleTimeout:       idleTimeout,
 		MaxHeaderBytes:    headerBytesMax,

@@ -67,13 +67,8 @@ func New(cfg Config) (*Reader, error) {
 }
 
 // matcher selects records by a filter. It is not safe for concurrent use.
-//
-// skipThrough is set only if the client resumes from a position in the legacy format, which lists the last record that
-// it has seen of each stream. Reading then starts at the beginning of the journals, and the records that the client
-// already has are skipped.
 type matcher struct {
 	filter       *logsql.Filter
-	skipThrough  map[journal.Stream]uint64 // per stream, the last sequence number to skip
 	event        *event.Event
 	row          *logsql.Row
 	since, until time.Time
@@ -123,18 +118,12 @@ func (m matcher) matchesAll() bool {
 func (m matcher) fillRow(a *alertcodec.Decoded, e *journal.Entry) {
 	a.FillEvent(m.event, e.Origin.String(), e.Class)
 	m.row.Set(m.event, e.Origin.String()+"/"+a.Node())
-	m.row.Ledger = logsql.LedgerValues{Priority: a.Priority(), GID: a.GID(), PacketTime: a.Timestamp, Detected: a.Detected}
+	m.row.Ledger = logsql.LedgerValues{Priority: a.Priority(), GID: a.GID(), Detected: a.Detected}
 }
 
-// mayMatchBatch reports whether any record of the batch e can match. A batch is ruled out if the client has already
-// received it, or if it does not fit the origin, the ID or the time range.
-//
-// e.Lane is the batch's stream, a numbered sequence of records from one site. e.First is the sequence number of the
-// batch's first record. e.From and e.To are its earliest and latest event times.
+// mayMatchBatch reports whether a batch fits the origin, the ID and the time range, so that a record of it can match.
 func (m matcher) mayMatchBatch(e *journal.Entry) bool {
 	switch {
-	case e.First <= m.skipThrough[e.Lane]:
-		return false
 	case m.origin != "" && m.origin != e.Origin:
 		return false
 	case m.id != (journal.ID{}) && !e.Holds(m.id):
@@ -215,7 +204,7 @@ func apiAlert(a *alertcodec.Decoded, e *journal.Entry, seq uint64) (out api.Aler
 
 // parseStartPosition returns the cursor at which a page or a tail begins. Alerts are kept in two journals, one for each
 // class of urgency, and a cursor holds a position in each. Positions start at 1, and an empty after means the start of
-// both journals. The method matcher.startOf wraps this function, and also accepts the legacy format of positions.
+// both journals.
 func parseStartPosition(after string) (Position, error) {
 	if after == "" {
 		return Start(), nil
@@ -238,7 +227,7 @@ func (r *Reader) Alerts(ctx context.Context, f api.AlertFilter) (api.AlertPage, 
 	// A backward walk needs no start cursor.
 	from := Position{}
 	if !f.Newest {
-		from, err = m.startOf(f.After)
+		from, err = parseStartPosition(f.After)
 		if err != nil {
 			return page, err
 		}
@@ -271,7 +260,7 @@ func (r *Reader) AlertIDs(ctx context.Context, f api.AlertFilter) (api.AlertIDPa
 	if err != nil {
 		return page, err
 	}
-	from, err := m.startOf(f.After)
+	from, err := parseStartPosition(f.After)
 	if err != nil {
 		return page, err
 	}
@@ -315,7 +304,7 @@ func (r *Reader) Tail(ctx context.Context, req api.TailRequest, emit func([]api.
 	case api.TailStart:
 		from = Start() // the start of both journals
 	default:
-		from, err = m.startOf(req.After)
+		from, err = parseStartPosition(req.After)
 	}
 	if err != nil {
 		return err

@@ -55,10 +55,7 @@ standard error, and is "alerts" with --json.
 			if b.Root {
 				e.Notef("%s is the top of the tree: it delivers to nobody\n", b.Site)
 			}
-			var total api.AlertTotal // summed here, because a node of an earlier release sends no total
-			for _, stream := range b.Streams {
-				total.Add(stream)
-			}
+			total := b.Alerts
 			// The class alarm holds the alerts of the two highest levels, and the class alert holds the others.
 			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
 				total.Produced, total.Delivered, total.Shed, total.Pending)
