@@ -10,6 +10,7 @@ import (
 
 	"fengsui/cascade/wire"
 	"fengsui/federation/task"
+	"fengsui/internal/ability"
 )
 
 // queryHandler answers one query. The result is partial because it covers only some of the sites that were asked.
@@ -72,7 +73,6 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 	rows := result.rows
 	sites := result.sites
 	aggregates := result.aggregates
-	sourceRevision := result.revision
 	// The result is filled page by page from its source, such as a child site. result.complete is closed with the last
 	// page. If the result ended before that, result.missingCode and result.missingText give the reason.
 	//
@@ -87,7 +87,6 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 	// site named by Via, and it gets the fallback completeness. Otherwise it is the site that is the query's scope, and
 	// it is reported as having refused the query.
 	if failure != nil && len(sites) == 0 {
-		sourceRevision = revision // this node writes the status
 		site := q.GetVia()
 		if site == "" {
 			site = q.GetScope()
@@ -117,7 +116,7 @@ func writePages(conn *wire.Conn, q *wire.Query, result *partialResult, failure e
 		if len(rows) == 0 {
 			page.Last = true
 			page.Sites = sites
-			page.Revision = sourceRevision
+			page.Revision = uint32(ability.Current) // release 0.7.0 discards statistics that come without it
 			// Figures is the protocol's name for the aggregates.
 			page.Figures = aggregates
 		}

@@ -10,7 +10,6 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 )
 
 // headroom returns how much of the remaining time a site reserves so that its answer arrives before the requester's
@@ -259,7 +258,7 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		err = wire.Refuse(wire.CodeInternal, "searching the records of %s: %w", h.cfg.Site, err)
 	}
 	// The field Figures carries the aggregates of the search.
-	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{status}, Figures: aggregates, Revision: revision})
+	p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{status}, Figures: aggregates})
 	// Only a refusal is returned as an error. A late or partial search is described by its status alone.
 	if status.Completeness != wire.Refused {
 		err = nil
@@ -319,7 +318,7 @@ func (h *Hub) askAttachedChild(ctx context.Context, q *wire.Query, child identit
 	if s == nil {
 		return nil
 	}
-	if !canAnswer(ability.Unknown, q) {
+	if !canPlatformAnswer(q) {
 		return newPartialResult(q).end(wire.Refused, wire.CodeRejected, foreignText)
 	}
 	p, _ := h.searchSite(ctx, q, child, s) // p records any refusal

@@ -71,11 +71,11 @@ func (c *Client) handleQuery(ctx context.Context, q *wire.Query) (*partialResult
 			Code:         st.GetCode(),
 			Text:         st.GetText(),
 		}
-		p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{refused}, Revision: revision})
+		p.addPage(&wire.AnswerPage{Last: true, Sites: []*wire.SiteAnswer{refused}})
 		return p, nil
 	}
 	// Figures holds the results of the query's aggregations.
-	p.addPage(&wire.AnswerPage{Rows: a.Rows, Last: true, Sites: a.Sites, Figures: a.Figures, Revision: revision})
+	p.addPage(&wire.AnswerPage{Rows: a.Rows, Last: true, Sites: a.Sites, Figures: a.Figures})
 	return p, nil
 }
 

@@ -29,8 +29,7 @@
 // most or least frequent values is certain; [IsCertain] tells whether it succeeded. The statistics of a grouped query
 // are opaque, and an [Accumulator] merges them at each site.
 //
-// An answer states its sender's level of abilities. The answer of a site that is too old for the query
-// is discarded, and the site and those below it are listed as refused, with wire.CodeVersion.
+// A third-party platform is not asked for statistics, rare values or a search of all stores. It is listed as refused.
 //
 // # Limits
 //

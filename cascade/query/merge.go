@@ -12,7 +12,6 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 )
 
 const overBudgetText = "its rows are larger than its share of the answer: ask it alone, or for fewer"
@@ -64,19 +63,6 @@ func (m *merger) add(p *partialResult, expected []identity.Site, source identity
 func (m *merger) addLocked(p *partialResult, expected []identity.Site, source identity.Site) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if !canAnswer(ability.OfAnswer(p.revision), m.q) && isClosed(p.complete) {
-		p = p.asRefused(m.q, wire.CodeVersion, tooOldText)
-	}
-	// m.filter holds the query's restriction to certain sites. A source that counted matches at other sites runs an
-	// older version that ignores the filter. Its aggregates cannot be separated by site, so the whole result is
-	// rejected.
-	matchedOutsideFilter := func(s *wire.SiteAnswer) bool {
-		return s.GetMatched() > 0 && !m.filter.allows(s.GetSite())
-	}
-	if p.aggregates != nil && slices.ContainsFunc(p.sites, matchedOutsideFilter) {
-		p = newPartialResult(m.q).end(wire.Refused, wire.CodeVersion,
-			source.String()+" cannot count for some of its sites alone: upgrade it")
-	}
 	if err := m.addState(p); err != nil {
 		p = p.asRefused(m.q, wire.CodeMalformed, badStateText)
 	}

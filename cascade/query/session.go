@@ -138,7 +138,6 @@ type partialResult struct {
 	sites      []*wire.SiteAnswer
 	aggregates *wire.Aggregates
 	state      []byte // the parts of aggregates.State received so far
-	revision   uint32 // as the source has sent it
 	ended      bool
 	overBudget bool          // a row within the row limit exceeded the byte budget
 	complete   chan struct{} // closed with the last page
@@ -179,7 +178,6 @@ func (p *partialResult) addPage(page *wire.AnswerPage) {
 	if page.GetLast() {
 		p.sites = page.GetSites()
 		p.aggregates = page.GetFigures()
-		p.revision = page.GetRevision()
 		if len(p.state) > 0 {
 			p.aggregates = &wire.Aggregates{State: p.state}
 		}

@@ -1124,7 +1124,7 @@ type AnswerPage struct {
 	Last          bool                   `protobuf:"varint,3,opt,name=last,proto3" json:"last,omitempty"`
 	Sites         []*SiteAnswer          `protobuf:"bytes,4,rep,name=sites,proto3" json:"sites,omitempty"`
 	Figures       *Figures               `protobuf:"bytes,5,opt,name=figures,proto3" json:"figures,omitempty"`                      // with the last page
-	Revision      uint32                 `protobuf:"varint,6,opt,name=revision,proto3" json:"revision,omitempty"`                   // with the last page: the sender's level of abilities; 0 or 1 from releases up to 0.6.0
+	Revision      uint32                 `protobuf:"varint,6,opt,name=revision,proto3" json:"revision,omitempty"`                   // with the last page: the sender's level of abilities
 	StatePart     []byte                 `protobuf:"bytes,7,opt,name=state_part,json=statePart,proto3" json:"state_part,omitempty"` // the next bytes of Figures.state
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

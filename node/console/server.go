@@ -24,7 +24,7 @@ import (
 // Server limits. A call is an HTTP request, and the limits on connections and calls count those that are in progress at
 // once. A platform is a third-party system that calls the API with a token.
 const (
-	headerBytesMax              = 32 << 10
+	headerBytesMax              = 64 << 10 // a search of 16 KiB fits, however it is escaped
 	bodyBytesMax                = 48 << 20 // a rule set of 32 MiB as base64 fits
 	ioTimeout                   = 30 * time.Second
 	idleTimeout                 = 2 * time.Minute

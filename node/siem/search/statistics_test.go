@@ -1,11 +1,9 @@
 package search
 
 import (
-	"context"
 	"fmt"
 	"math"
 	"math/rand/v2"
-	"net"
 	"slices"
 	"strconv"
 	"strings"
@@ -30,7 +28,6 @@ func TestTreeEqualsOneSite(t *testing.T) {
 	t.Run("all stores", tree.testAllStores)
 	t.Run("alerts", tree.testAlertStatistics)
 	t.Run("pipes on two nodes", tree.testPipesOnTwoNodes)
-	t.Run("old site", tree.testOldSite)
 	t.Run("masking", tree.testMasking)
 	t.Run("overflow", tree.testOverflow)
 	t.Run("rare here, common there", tree.testRareElsewhereCommon)
@@ -211,40 +208,6 @@ func (tree *testTree) testAlertStatistics(t *testing.T) {
 	want := "[map[n:12 rule.id:1 sources:3 top:10.9.0.4] map[n:12 rule.id:2 sources:3 top:10.9.0.5]]"
 	if fmt.Sprint(rows) != want {
 		t.Errorf("got %v, want %s", rows, want)
-	}
-}
-
-// testOldSite links a site that ignores the new fields of a query, and answers with a count and its top values.
-func (tree *testTree) testOldSite(t *testing.T) {
-	tree.link(t, city, absent, func(ctx context.Context, raw net.Conn) {
-		defer wire.Bind(ctx, raw)()
-		conn := wire.NewSmallConn(raw)
-		err := conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Hello{Hello: &wire.QueryHello{Version: wire.Version}}})
-		for err == nil {
-			var down wire.QueryDown
-			if conn.Read(&down) != nil {
-				return
-			}
-			err = conn.Write(&wire.QueryUp{Body: &wire.QueryUp_Page{Page: &wire.AnswerPage{
-				Id: down.GetQuery().GetId(), Last: true,
-				Sites:   []*wire.SiteAnswer{{Site: absent.String(), Completeness: wire.Answered, Matched: 1}},
-				Figures: &wire.Aggregates{Values: []*wire.Value{{Value: "10.9.9.9", Count: 1}}},
-			}}})
-		}
-	})
-	rows, _, statistics := tree.askStatistics(t, Alerts, "* | count() n")
-	rare := tree.askValues(t, Alerts, "*", &wire.Figure{Field: "source.ip", Top: 1, Rare: true})
-	all := tree.askValues(t, All, "probe", nil)
-	for _, answer := range []*query.Answer{statistics, rare, all} {
-		if s := statusOf(answer, absent); s.Completeness != wire.Refused || s.Code != wire.CodeVersion || s.Matched != 0 {
-			t.Errorf("the old site: %v", s)
-		}
-	}
-	if rows[0]["n"] != "24" || rare.Figures.Values[0].Count != 4 || all.Matched != 24 {
-		t.Errorf("the old site's answer was used: %v, %v, %d", rows, rare.Figures, all.Matched)
-	}
-	if top := tree.askValues(t, Alerts, "*", &wire.Figure{Field: "source.ip", Top: 9}); !top.Complete() {
-		t.Errorf("the old site can list its top values: %v", top.Sites)
 	}
 }
 

@@ -70,6 +70,9 @@
       zh: 一条查询的正则表达式中宽字符类的重复次数之和，如 `.{200}`、`\S{150}`
     default: {count: 1300, source: node/storage/eventstore/logsql.maxRepeatedPositions}
     when_reached: {en: The search is refused before it is sent., zh: 查询在下发前即被拒绝。}
+  - what: {en: a search with all fields and spellings that its terms stand for, zh: 一条查询展开为各字段、各种写法后的长度}
+    default: {size: 768 KiB, source: node/storage/eventstore/logsql.maxPlainBytes}
+    when_reached: {en: The search is refused before it is sent., zh: 查询在下发前即被拒绝。}
   - what: {en: groups of statistics that a site passes on, zh: 每个站点上报的统计分组}
     default: {count: 10_000, source: node/storage/eventstore/groups.GroupsMax}
     when_reached:

@@ -26,7 +26,7 @@ type AlertService interface {
 // alert carries. Only the alerts after that position are returned.
 type AlertParams struct {
 	Origin string    `query:"origin" doc:"site code"`
-	Expr   string    `query:"q" maxLength:"4096" doc:"query expression"`
+	Expr   string    `query:"q" maxLength:"16384" doc:"query expression"`
 	Since  time.Time `query:"since" doc:"by event time, inclusive"`
 	Until  time.Time `query:"until" doc:"by event time, exclusive"`
 	After  string    `query:"after" doc:"position: only what comes after it"`
@@ -98,7 +98,7 @@ func tailRoute(r *api.Router, alerts AlertService, tag string) {
 		// one.
 		After  string `query:"after" doc:"position to go on behind; \"start\": the oldest; nothing: from now on"`
 		Origin string `query:"origin"`
-		Expr   string `query:"q" maxLength:"4096"`
+		Expr   string `query:"q" maxLength:"16384"`
 		// Last is the position of the last event that a reconnecting browser received. It overrides After.
 		Last   string `header:"Last-Event-ID" doc:"position of the last event that a browser saw"`
 		Accept string `header:"Accept"`

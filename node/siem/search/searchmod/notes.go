@@ -8,7 +8,6 @@ import (
 
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
-	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/storage/eventstore/groups"
 )
@@ -17,42 +16,19 @@ const maskedValuesText = "some values are masked or encrypted, so equal values a
 
 const perNodeText = "each node of this site ran the pipes on its own events: orders, limits and totals hold per node"
 
-const oldSiteText = "this site is not included: it, or a site on the way to it, runs an earlier release that cannot answer this query"
-
-func needsLaterRelease(s *wire.SiteAnswer) bool {
-	return ability.OfRefusal(s.GetText()).Lacks(ability.SearchAllFields)
-}
-
-// reasonOf returns why a site has not answered in full.
-func reasonOf(s *wire.SiteAnswer) string {
-	if needsLaterRelease(s) {
-		return oldSiteText
-	}
-	return s.GetText()
-}
-
 // addNotes marks a result as approximate, if there are notes.
 func addNotes(result *api.QueryResult, notes ...api.QueryNote) {
 	result.Notes = append(result.Notes, notes...)
 	result.Approximate = len(result.Notes) > 0
 }
 
-// answerNotes returns the notes about sites that are too old for a query, and about its list of values.
+// answerNotes returns the notes about the list of values in an answer.
 func answerNotes(answer *query.Answer, q *wire.Query) []api.QueryNote {
-	var notes []api.QueryNote
-	for _, s := range answer.Sites {
-		if s.GetCode() == wire.CodeVersion || needsLaterRelease(s) {
-			notes = append(notes, api.QueryNote{
-				Code: "old_site",
-				Site: s.GetSite(),
-				Text: oldSiteText,
-			})
-		}
-	}
 	spec := q.GetFigure()
 	if spec.GetField() == "" {
-		return notes
+		return nil
 	}
+	var notes []api.QueryNote
 	if !query.IsCertain(spec, answer.Figures) {
 		notes = append(notes, api.QueryNote{
 			Code: "uncertain_list",

@@ -328,7 +328,7 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 			Status:   statusNames[s.GetCompleteness()],
 			Rows:     s.GetMatched(),
 			Elapsed:  time.Duration(s.GetTookMs()) * time.Millisecond,
-			Reason:   reasonOf(s),
+			Reason:   s.GetText(),
 			FromCopy: fromCopy,
 			CopyRows: copied,
 			TimedOut: s.GetCode() == wire.CodeDeadline, // the status may be "partial" or "late"

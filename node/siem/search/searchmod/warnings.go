@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"fengsui/cascade/wire"
-	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/siem/search"
 	"fengsui/node/storage/eventstore/logsql"
@@ -29,35 +28,6 @@ func encodeSearch(store, expr string) (logsql.Encoded, error) {
 		return encoded, api.Problemf(api.CodeBadRequest, "", "%v", err)
 	}
 	return encoded, nil
-}
-
-// warnOfEarlierReleases names the sites that may have looked for the words of a search in fewer fields.
-func (m *Module) warnOfEarlierReleases(r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
-	if !slices.ContainsFunc(result.Sites, func(s api.SiteAnswer) bool { return s.Site != m.Site.String() }) {
-		return nil
-	}
-	if encoded, err := encodeSearch(r.Store, r.Expr); err != nil || !encoded.IsNarrowerBefore {
-		return nil
-	}
-	tree, _ := m.tree.View() // an unreadable ledger has its own check
-	isNarrower := map[string]bool{}
-	for site := range tree.All() {
-		isPeer := site.Site != tree.Site && !site.ThirdParty
-		isNarrower[site.Site] = isPeer && !site.AbilityLevel.Can(ability.SearchAllFields)
-	}
-	var sites []string
-	for _, s := range result.Sites {
-		if isNarrower[s.Site] && (s.Status == "answered" || s.Status == "partial") {
-			sites = append(sites, s.Site)
-		}
-	}
-	if len(sites) == 0 {
-		return nil
-	}
-	list := strings.Join(sites, ", ")
-	text := fmt.Sprintf("sites of earlier releases (%s) may have looked for the words in fewer fields; "+
-		"write event.severity in place of severity to search all", list)
-	return []api.QueryWarning{{Code: "fewer_fields", Term: list, Text: text}}
 }
 
 // resolveLabels decides which fields the Chinese names in a request mean. A name stands for a standard field, unless
@@ -85,7 +55,6 @@ func (m *Module) resolveLabels(ctx context.Context, r *api.QueryRequest, timeout
 
 // warnings returns the reasons why a result may differ from the one intended.
 func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.QueryResult) []api.QueryWarning {
-	list := m.warnOfEarlierReleases(r, result)
 	until := time.Now()
 	if !timedOut(result) {
 		until = until.Add(fieldProbeTimeout)
@@ -122,6 +91,7 @@ func (m *Module) warnings(ctx context.Context, r *api.QueryRequest, result *api.
 	case expanded.MayMatchWithoutFields:
 		found = append(found, expanded.Search.ListLiteralStars(func(text string) bool { return showsText(result, text) })...)
 	}
+	var list []api.QueryWarning
 	for _, w := range found {
 		list = append(list, api.QueryWarning(w))
 	}

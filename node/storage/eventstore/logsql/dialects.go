@@ -31,7 +31,7 @@ var (
 // parseForeignTerm parses _exists_:field, earliest=-1h and +field:value. It returns nil if none of them stands here.
 func (p *parser) parseForeignTerm() (*Node, error) {
 	begin, first, second := p.pos, p.current(), p.peek(1)
-	n := &Node{start: p.inputOffset(first.start), isForeign: true}
+	n := &Node{start: p.inputOffset(first.start)}
 	n.valueStart = n.start
 	switch {
 	case first.is("_exists_", "_missing_") && second.is(":"):
@@ -64,23 +64,11 @@ func (p *parser) parseForeignTerm() (*Node, error) {
 		isTerm := second.is("(") || second.isQuoted() || named != nil && isKnownName(named.Field) && p.current().is(":")
 		if isTerm {
 			p.pos = begin + 1
-			return p.parseRequiredTerm()
+			return p.parseOperand(nil) // every term is required anyway
 		}
 	}
 	p.pos = begin
 	return nil, nil
-}
-
-// parseRequiredTerm parses what follows a plus sign. Every term is required anyway.
-func (p *parser) parseRequiredTerm() (*Node, error) {
-	n, err := p.parseOperand(nil)
-	if err != nil {
-		return nil, err
-	}
-	for term := range n.Terms() {
-		term.isForeign = true
-	}
-	return n, nil
 }
 
 const fuzzyText = "%q asks for similar text, which cannot be searched; did you mean %s?"
@@ -90,7 +78,7 @@ var fuzzyDistance = lazyregexp.New(`^(?:\d\d?|0\.\d+)$`)
 
 // atFuzzySign reports whether what has been read as a name is a word with Lucene's ~, which has no value after it.
 func (p *parser) atFuzzySign(named *Node) bool {
-	if p.isPlain || p.isFirstRelease || !p.current().is("~") || p.current().spaceBefore || isKnownName(named.Field) {
+	if p.isPlain || !p.current().is("~") || p.current().spaceBefore || isKnownName(named.Field) {
 		return false
 	}
 	p.pos++
@@ -150,14 +138,13 @@ func (p *parser) readSlashedRegexp(n *Node) bool {
 	}
 	n.Kind, n.Args = KindRegexp, []string{pattern}
 	n.end = p.inputOffset(end)
-	n.isForeign = true
 	return true
 }
 
 // continuesLuceneText reports whether a backslash makes the current token, or the space before it, part of the value
 // that begins at the token begin.
 func (p *parser) continuesLuceneText(begin int) bool {
-	if p.isPlain || p.isFirstRelease || p.pos == begin || !p.peek(-1).is(`\`) {
+	if p.isPlain || p.pos == begin || !p.peek(-1).is(`\`) {
 		return false
 	}
 	t := p.current()
@@ -175,12 +162,11 @@ func (p *parser) continuesLuceneText(begin int) bool {
 // in "GOV\test". Without quotes, they may be escapes instead of text, as in \/admin. value is the value's first token.
 func (p *parser) addOtherEscapes(n *Node, value token) *Node {
 	isText := slices.Contains([]Kind{KindPhrase, KindPrefix, KindSubstring, kindPattern, kindComparison}, n.Kind)
-	if p.isPlain || p.isFirstRelease || !isText {
+	if p.isPlain || !isText {
 		return n
 	}
 	other := n.clone()
 	other.source = ""
-	other.isForeign = true
 	switch {
 	case n.quote == '"' && controlEscape.MatchString(value.text):
 		other.Args = []string{unquoteLiterally(value.text)}

@@ -66,8 +66,7 @@ func TestLongListsOfTermsAreAccepted(t *testing.T) {
 	}
 }
 
-// Earlier releases expand the input of a search of all stores again, so it must find the row as plain LogsQL.
-func TestASearchOfAllStoresSpellsOutForeignTerms(t *testing.T) {
+func TestEachStoreReadsTheForeignTermsInASearchOfAllStores(t *testing.T) {
 	for _, typed := range []string{
 		`message:"Failed password"`, `url.path="*admin*"`, `"GOV\test"`, "url.path:/.*login.*/", "_exists_:url.path", "数据类型：Nginx",
 		`user.name in (a, "gov\\TEST")`, "http.response.status_code:{400 TO 402}",
@@ -76,7 +75,7 @@ func TestASearchOfAllStoresSpellsOutForeignTerms(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		input := OriginalInput(encoded.Text)
+		input := ExpandPart(Logs, encoded.Text)
 		if filter, err := ParseFilter(input, alertTime); err != nil || !filter.Match(newRequestRow()) {
 			t.Errorf("%s as %s: got %v and no match, want a match", typed, input, err)
 		}
@@ -185,7 +184,7 @@ func TestExpensiveRegularExpressionsAreRefused(t *testing.T) {
 			}
 		}
 	}
-	// A site checks what an earlier release has sent, too.
+	// A site checks what another site has sent, too.
 	var refusal *Error
 	sent := typedPrefix + "\"\"\n" + repeatTerm(`a:~"[a-z]{1000}x%d"`, " or ", 600)
 	if _, err := Parse(sent, alertTime, nil); !errors.As(err, &refusal) || refusal.Reason != tooCostlyText {

@@ -64,13 +64,12 @@ type expander struct {
 	hasStoreField bool // StoreField is no field of a sender
 	isInPipe      bool
 
-	input          string
-	isFirstRelease bool
-	result         Expansion
-	ipv6Texts      int        // the number of IPv6 networks so far that are also matched inside text
-	bytes          int        // the length of the expanded terms so far
-	regexpCost     regexpCost // of the expanded terms so far
-	terms          []expandedTerm
+	input      string
+	result     Expansion
+	ipv6Texts  int        // the number of IPv6 networks so far that are also matched inside text
+	bytes      int        // the length of the expanded terms so far
+	regexpCost regexpCost // of the expanded terms so far
+	terms      []expandedTerm
 }
 
 // expandedTerm lets an error of the engine be traced to the user's input.
@@ -107,7 +106,6 @@ func (e *expander) expandText(input string) Expansion {
 		return Expansion{Text: input, Err: err}
 	}
 	e.input = s.input
-	e.isFirstRelease = s.isFirstRelease
 	filter, err := e.expand(s.Filter, polarity{})
 	if err != nil {
 		return Expansion{Text: input, Err: err}
@@ -182,7 +180,7 @@ func (e *expander) expand(n *Node, around polarity) (*Node, error) {
 		return e.expandAndCount(n, around)
 	}
 	// One pattern for a list of names is much shorter than one for each.
-	if names := listWholeNames(n); n.isList && names != nil && !e.isInPipe && !e.isFirstRelease {
+	if names := listWholeNames(n); n.isList && names != nil && !e.isInPipe {
 		all := n.Parts[0].clone()
 		all.Args = names
 		return e.expandAndCount(all, around)
@@ -203,6 +201,8 @@ func (e *expander) expand(n *Node, around polarity) (*Node, error) {
 	}
 	return &Node{Kind: n.Kind, Parts: parts}, nil
 }
+
+const tooManyTermsText = "the search has too many terms from here on: split it, or write field:in(a, b)"
 
 // expandAndCount expands a term, and refuses the one with which the search grows too long.
 func (e *expander) expandAndCount(n *Node, around polarity) (*Node, error) {
@@ -225,14 +225,14 @@ func (e *expander) expandAndCount(n *Node, around polarity) (*Node, error) {
 	}
 	e.terms = append(e.terms, expandedTerm{text, n})
 	e.bytes += len(text) + len(" or ")
-	if e.bytes+len(e.input) > textMax {
-		return nil, errorAt(e.input, n.start, "the search has too many terms from here on: split it, or write field:in(a, b)")
+	if e.bytes+len(e.input) > maxPlainBytes {
+		return nil, errorAt(e.input, n.start, tooManyTermsText)
 	}
 	return expanded, nil
 }
 
 func (e *expander) expandTerm(n *Node, around polarity) (*Node, error) {
-	readsLabels := !e.isFirstRelease && !e.isInPipe
+	readsLabels := !e.isInPipe
 	switch {
 	case n.Kind == KindAll || n.Kind == KindTime:
 		return n, nil
@@ -250,7 +250,7 @@ func (e *expander) expandTerm(n *Node, around polarity) (*Node, error) {
 		return join(KindOr, (&expander{store: Alerts}).matchHosts(n.Args)...), nil
 	}
 	isAlertField := isStandardField(n.Field) || strings.HasPrefix(n.Field, metadataPrefix) || n.isFieldQuoted
-	if e.isFirstRelease || e.searchesOnlyAlerts() && n.Kind == kindComparison && !isAlertField {
+	if e.searchesOnlyAlerts() && n.Kind == kindComparison && !isAlertField {
 		return nil, e.unknownFieldError(n)
 	}
 	if isNameTerm(n) && !e.isInPipe {
@@ -276,10 +276,10 @@ func (e *expander) expandTerm(n *Node, around polarity) (*Node, error) {
 func (e *expander) searchesOnlyAlerts() bool { return e.store == Alerts && !e.isPartOfAll }
 
 func (e *expander) unknownFieldError(n *Node) error {
-	if isFuzzyTerm(n) && !e.isFirstRelease {
+	if isFuzzyTerm(n) {
 		return errorAt(e.input, n.start, fuzzyText, n.Field+"~", spellFuzzyWord(n.Field))
 	}
-	if nearest := NearestField(n.Field); nearest != "" && !e.isFirstRelease {
+	if nearest := NearestField(n.Field); nearest != "" {
 		return errorAt(e.input, n.start, "alerts have no field %q; did you mean %s?", n.Field, nearest)
 	}
 	return errorAt(e.input, n.start, "no field %q; there are %s", n.Field, strings.Join(listShortNames(), ", "))

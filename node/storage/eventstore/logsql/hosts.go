@@ -35,7 +35,7 @@ type HostAddress struct {
 // ResolveHosts returns a search in which each term for a known host also finds the alerts with the addresses that the
 // host has had. Such a name needs no quotes, whatever signs and spaces it has. find returns the known ones of some names.
 func ResolveHosts(store, input string, find func(names []string) map[string]KnownHost) string {
-	if isExpanded(input) || strings.HasPrefix(input, firstReleasePrefix) || checkText(input, textMax) != nil {
+	if isExpanded(input) || checkText(input, textMax) != nil {
 		return input
 	}
 	var out strings.Builder
@@ -165,7 +165,7 @@ const siteField = "fengsui.site"
 // site's records. findCodes returns the codes of the sites with a name.
 func ResolveSites(store, input string, findCodes func(name string) []string) string {
 	s, err := Read(store, input)
-	if err != nil || s.isFirstRelease || isExpanded(input) {
+	if err != nil || isExpanded(input) {
 		return input
 	}
 	resolved := map[*Node]string{}

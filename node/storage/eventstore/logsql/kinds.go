@@ -12,7 +12,7 @@ import (
 )
 
 // The kind and the stage of an alert are not stored. This file writes what [alertkind.Of] and [correlate.StageOf]
-// compute as filters on stored fields, so that they also find old alerts, and those at sites of earlier releases.
+// compute as filters on stored fields, so that they also find old alerts.
 
 const (
 	classField     = "rule.category"

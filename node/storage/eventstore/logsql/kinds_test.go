@@ -10,7 +10,6 @@ import (
 
 	"fengsui/analyze/correlate"
 	"fengsui/capture/event"
-	"fengsui/internal/ability"
 	"fengsui/node/infra/alertkind"
 )
 
@@ -62,7 +61,7 @@ func TestKindsAndStagesAreFoundAsPagesShowThem(t *testing.T) {
 	for i := range alerts {
 		alerts[i].row, alerts[i].kind, alerts[i].stage = newRandomAlert(random)
 	}
-	// Each search is compiled as an earlier release gets it.
+	// Each search is compiled as another site gets it.
 	check := func(store, typed string, isWanted func(kind string, stage correlate.Stage) bool) {
 		t.Helper()
 		encoded, err := Encode(store, typed, 16<<10)
@@ -71,7 +70,7 @@ func TestKindsAndStagesAreFoundAsPagesShowThem(t *testing.T) {
 		}
 		sent := encoded.Text
 		if store == AllStores {
-			sent = OriginalInput(sent)
+			sent = ExpandPart(Alerts, sent)
 		}
 		filter, err := ParseFilter(sent, alertTime)
 		if err != nil {
@@ -119,14 +118,10 @@ func TestShownWordsOfAlertsAreFound(t *testing.T) {
 	checkMatches(t, AllStores, newRow("app"), false, "未分类")
 }
 
-// Release 0.6.0 reads the input of a search that needs the ledger again, and those before it refuse the search.
-func TestAKindIsSpelledOutInASearchOfTheLedger(t *testing.T) {
-	encoded, err := Encode(Alerts, "凭据窃取 severity=0", 16<<10)
-	if err != nil || !strings.Contains(encoded.Text, ability.RefusalMarker) {
-		t.Fatalf("got %q, %v, want a form that the first releases refuse", encoded.Text, err)
-	}
-	withoutName := strings.ReplaceAll(OriginalInput(encoded.Text), "凭据窃取", "无此词")
-	checkMatches(t, Alerts, newRow("alert", detectorField, "sigma", techniqueField, "T1003"), true, withoutName)
+func TestAKindIsFoundInASearchOfTheLedger(t *testing.T) {
+	row := newRow("alert", detectorField, "sigma", techniqueField, "T1003")
+	checkMatches(t, Alerts, row, true, "凭据窃取 severity=0")
+	checkMatches(t, Alerts, row, false, "凭据窃取 severity=1", "横向移动 severity=0")
 }
 
 func TestAnEmptyResultNamesWhatWasMisread(t *testing.T) {

@@ -64,7 +64,7 @@ func TestLabelledQueriesMatchAndAreSentWithoutLabels(t *testing.T) {
 			t.Errorf("%s: got %q (%v, %v), want a match: %t", typed, x.Text, x.Err, err, want)
 		}
 		if input := OriginalInput(x.Text); ReplaceLabels(input) != input {
-			t.Errorf("%s: got the input %q, want one that earlier releases can expand", typed, input)
+			t.Errorf("%s: got the input %q, want one without Chinese names of fields", typed, input)
 		}
 	}
 	x := Expand("* ｜ stats by （源地址，目的端口） count（） n")

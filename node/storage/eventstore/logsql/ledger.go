@@ -14,17 +14,16 @@ const (
 	ledgerPriority = ledgerPrefix + "priority"
 	ledgerGID      = ledgerPrefix + "gid"
 	ledgerClass    = ledgerPrefix + "class"
-	// The value of a term on these two is the condition of a time filter.
-	ledgerDetected   = ledgerPrefix + "detected"
-	ledgerPacketTime = ledgerPrefix + "packet_time"
+	// The value of a term on ledgerDetected is the condition of a time filter.
+	ledgerDetected = ledgerPrefix + "detected"
 	// ledgerTextPrefix precedes a field whose text is ordered in lower case.
 	ledgerTextPrefix = ledgerPrefix + "text."
 )
 
 // LedgerValues are the values of an alert that are no fields of its event.
 type LedgerValues struct {
-	Priority, GID        uint32
-	PacketTime, Detected int64 // Unix nanoseconds
+	Priority, GID uint32
+	Detected      int64 // Unix nanoseconds
 }
 
 func isLedgerField(name string) bool { return strings.HasPrefix(name, ledgerPrefix) }
@@ -57,8 +56,6 @@ func (r *Row) getValue(field string) string {
 		return "alert" // an alarm is an alert too
 	case ledgerDetected:
 		return time.Unix(0, r.Ledger.Detected).UTC().Format(time.RFC3339Nano)
-	case ledgerPacketTime:
-		return time.Unix(0, r.Ledger.PacketTime).UTC().Format(time.RFC3339Nano)
 	}
 	return r.Get(field)
 }
@@ -102,7 +99,7 @@ func compileSeparateTerm(n *Node, now time.Time) (func(*Row) bool, error) {
 		}, nil
 	}
 	name, text := n.Field, n.String()
-	if name == ledgerDetected || name == ledgerPacketTime {
+	if name == ledgerDetected {
 		name, text = "_time", "_time:"+strings.Join(n.Args, " or _time:")
 	}
 	filter, _, err := compileText(text, now)

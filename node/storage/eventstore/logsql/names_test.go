@@ -65,17 +65,12 @@ func TestTheNameOfAHostOrAUserFindsItsAlerts(t *testing.T) {
 	}
 }
 
-// Release 0.6.0 expands the input of a search of all stores again, and knows only the filters of LogsQL for names.
-func TestASearchOfAllStoresSpellsOutItsNames(t *testing.T) {
+func TestEachStoreReadsTheNamesInASearchOfAllStores(t *testing.T) {
 	encoded, err := Encode(AllStores, "主机名称：cw-pc07 用户名=administrator 进程：winword", 16<<10)
 	if err != nil {
 		t.Fatal(err)
 	}
-	filter, err := ParseFilter(OriginalInput(encoded.Text), alertTime)
-	if err != nil || !filter.Match(newLogonRow()) {
-		t.Errorf("as plain LogsQL, %s gives %v and no match, want a match", OriginalInput(encoded.Text), err)
-	}
-	if filter, err = ParseFilter(ExpandPart(Logs, encoded.Text), alertTime); err != nil || !filter.Match(newLogonRow()) {
+	if filter, err := ParseFilter(ExpandPart(Logs, encoded.Text), alertTime); err != nil || !filter.Match(newLogonRow()) {
 		t.Errorf("%s gives %v and no match, want a match", ExpandPart(Logs, encoded.Text), err)
 	}
 }

@@ -15,12 +15,11 @@ const exactNot = "非"
 // parser builds the tree of a search. The package's documentation has the grammar.
 type parser struct {
 	cursor
-	input          string               // as typed, for errors
-	inputOffset    func(offset int) int // maps an offset in src to one in input
-	now            time.Time
-	depth          int
-	isPlain        bool // src is plain LogsQL
-	isFirstRelease bool // src has only words and comparisons; see firstReleasePrefix
+	input       string               // as typed, for errors
+	inputOffset func(offset int) int // maps an offset in src to one in input
+	now         time.Time
+	depth       int
+	isPlain     bool // src is plain LogsQL
 }
 
 func newParser(src string, tokens []token) *parser {
@@ -44,14 +43,9 @@ func describe(t token) string {
 	return strconv.Quote(t.value())
 }
 
-func (p *parser) parseFirstRelease() (*Search, error) {
-	p.isFirstRelease = true
-	return p.parseSearch()
-}
-
 func (p *parser) parseSearch() (s *Search, err error) {
-	s = &Search{Filter: newConstant(true), input: p.input, isFirstRelease: p.isFirstRelease}
-	if p.current().is("options") && p.peek(1).is("(") && !p.isFirstRelease {
+	s = &Search{Filter: newConstant(true), input: p.input}
+	if p.current().is("options") && p.peek(1).is("(") {
 		p.pos++
 		p.skipBrackets()
 		s.options = p.textSince(0) + " "
@@ -80,7 +74,7 @@ func (p *parser) parseSearch() (s *Search, err error) {
 // atKeyword reports whether one of the words stands here by itself, and not as the start of a longer text.
 func (p *parser) atKeyword(words ...string) bool {
 	t, next := p.current(), p.peek(1)
-	if !t.is(words...) || (p.isPlain || p.isFirstRelease) && hasHan(t.text) {
+	if !t.is(words...) || p.isPlain && hasHan(t.text) {
 		return false
 	}
 	return !t.isWord() || next.spaceBefore || next.is("(", ")", "!") || next.isQuoted()
@@ -129,7 +123,7 @@ func (p *parser) parseAnd(field *Node) (*Node, error) {
 				spelling = formatComparedField(part) + ":(" + spelling + ")"
 			}
 			return nil, p.errorAt(next, fuzzyText, part.Text()+"~", spelling)
-		case !next.spaceBefore && !p.peek(-1).is(")") && !p.isFirstRelease && !p.isPlain:
+		case !next.spaceBefore && !p.peek(-1).is(")") && !p.isPlain:
 			return nil, p.errorAt(next, "%s is ambiguous here: put a space before it, or the whole text in quotes", describe(next))
 		}
 	}

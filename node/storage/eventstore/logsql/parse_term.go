@@ -31,7 +31,7 @@ func (p *parser) parseTerm(field *Node) (*Node, error) {
 	if field != nil {
 		return p.parseCondition(field.clone())
 	}
-	if !p.isPlain && !p.isFirstRelease {
+	if !p.isPlain {
 		if n, err := p.parseForeignTerm(); n != nil || err != nil {
 			return n, err
 		}
@@ -67,7 +67,7 @@ func (p *parser) parseTerm(field *Node) (*Node, error) {
 // readFieldName consumes a text that may be the name of a field, and returns a node with that field, or nil.
 func (p *parser) readFieldName() *Node {
 	begin, first := p.pos, p.current()
-	if !p.isPlain && !p.isFirstRelease {
+	if !p.isPlain {
 		text := p.readUnquoted(false /* inList */)
 		p.pos = begin
 		if _, err := net.ParseMAC(text); err == nil || isAddressText(text) || textWithColon.MatchString(text) {
@@ -100,12 +100,12 @@ func (p *parser) atComparison(named *Node) bool {
 	if p.isPlain || isWildcard(named.Field) || strings.HasPrefix(named.Field, "/") {
 		return false
 	}
-	isKnown := isKnownName(named.Field) || p.isFirstRelease
+	isKnown := isKnownName(named.Field)
 	begin, first := p.pos, p.current()
 	defer func() { p.pos = begin }()
 	if p.readListOperator() {
 		if !p.current().is("(", "[") {
-			return p.isFirstRelease || takesLists(named) && strings.IndexAny(p.current().text, "0123456789") == 0
+			return takesLists(named) && strings.IndexAny(p.current().text, "0123456789") == 0
 		}
 	} else if p.readOperator() == "" {
 		return false
@@ -244,7 +244,7 @@ func (p *parser) readValue(n *Node, inList bool) error {
 
 // readRestOfShownValue consumes the further words of a value that pages show in several, such as "SSH 登录".
 func (p *parser) readRestOfShownValue(n *Node) {
-	if p.isPlain || p.isFirstRelease || !p.current().isWord() || valuesByWord()[n.Field] == nil {
+	if p.isPlain || !p.current().isWord() || valuesByWord()[n.Field] == nil {
 		return
 	}
 	// In "event.dataset:ssh 登录", a stored value stands before a word.
@@ -257,7 +257,6 @@ func (p *parser) readRestOfShownValue(n *Node) {
 		whole += " " + p.readUnquoted(true /* inList */)
 		if valuesByWord()[n.Field][labelKey(whole)] != nil {
 			n.Args[0] = whole
-			n.isForeign = true
 			return
 		}
 	}
@@ -289,8 +288,6 @@ func (p *parser) parseCondition(n *Node) (*Node, error) {
 	begin, first, second := p.pos, p.current(), p.peek(1)
 	n.valueStart = p.inputOffset(first.start)
 	switch {
-	case p.isFirstRelease:
-		return p.parseFirstReleaseWord(n)
 	case first.is("[", "{") && n.Field != "" && p.readRange(n):
 		return n, nil
 	case first.is("/") && !p.isPlain && p.readSlashedRegexp(n):
@@ -318,25 +315,6 @@ func (p *parser) parseCondition(n *Node) (*Node, error) {
 		return &Node{Kind: KindNot, Operator: "!", Parts: []*Node{n}}, nil
 	}
 	return p.addOtherEscapes(n, value), nil
-}
-
-func (p *parser) parseFirstReleaseWord(n *Node) (*Node, error) {
-	t := p.current()
-	if t.isStrayQuote() {
-		return nil, p.errorAt(t, "the quote is not closed")
-	}
-	if t.is("=", "!=", "<", ">", "~", ",") {
-		return nil, p.errorAt(t, "a field or a word must stand here, not %s", describe(t))
-	}
-	p.pos++
-	n.Kind = KindPhrase
-	n.Args = []string{t.text}
-	if t.is("*") {
-		n.Kind = KindAll
-	} else if t.text[0] == '"' {
-		n.Args[0] = unquoteLiterally(t.text)
-	}
-	return n, nil
 }
 
 // parseText parses the value of a condition, with the stars around it.
@@ -462,7 +440,6 @@ func (p *parser) readRange(n *Node) bool {
 			p.pos++
 			n.Kind = KindRange
 			n.Operator = strings.NewReplacer("{", "(", "}", ")").Replace(opening.text + closing.text)
-			n.isForeign = opening.is("{") || closing.is("}")
 			n.Args = []string{strings.Replace(first, "*", "-inf", 1), strings.Replace(last, "*", "inf", 1)}
 			return true
 		}

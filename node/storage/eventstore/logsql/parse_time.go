@@ -22,7 +22,7 @@ func isTimeField(n *Node) bool { return Column(n.Field) == "_time" }
 // readClock consumes the time of day after an unquoted date, and returns it with a leading space, or "".
 func (p *parser) readClock(date string) string {
 	begin := p.pos
-	if p.isPlain || p.isFirstRelease || p.peek(-1).isQuoted() {
+	if p.isPlain || p.peek(-1).isQuoted() {
 		return ""
 	}
 	ends := periodSign.Split(date, -1)
@@ -96,7 +96,6 @@ func (p *parser) parseTimeRange(n *Node) (string, error) {
 		}
 		if n.Text() == "*" {
 			n.Args[0] = []string{"1971-01-01", "2200-01-01"}[i]
-			n.isForeign = true
 		}
 		end, err := formatTime(n.Text(), p.now)
 		if err != nil {
@@ -109,7 +108,6 @@ func (p *parser) parseTimeRange(n *Node) (string, error) {
 		text += end + strings.Replace(strings.ToLower(t.text), "to", ",", 1)
 	}
 	p.pos++
-	n.isForeign = n.isForeign || strings.ContainsAny(text, "{}")
 	return strings.NewReplacer("{", "(", "}", ")").Replace(text), nil
 }
 

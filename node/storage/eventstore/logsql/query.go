@@ -13,8 +13,12 @@ import (
 	_ "fengsui/node/storage/eventstore/logsql/quietinit" // or logstorage's imports print in every command
 )
 
-// textMax is the maximum length of a query in bytes.
+// textMax is the maximum length of a search before its expansion, in bytes.
 const textMax = 64 << 10
+
+// maxPlainBytes limits a query in plain LogsQL. A short term may expand to dozens of times its length, and the engine
+// takes 1 MB.
+const maxPlainBytes = 768 << 10
 
 // Error describes an invalid query.
 type Error struct {
@@ -81,8 +85,8 @@ func Parse(text string, now time.Time, encryptedTerms Sealed) (*Query, error) {
 // prepare rewrites a query. An empty query matches everything.
 func prepare(text string, encryptedTerms Sealed) (*rewriter, error) {
 	switch {
-	case len(text) > textMax:
-		return nil, &Error{Column: 1, Reason: fmt.Sprintf("longer than %d bytes", textMax)}
+	case len(text) > maxPlainBytes:
+		return nil, &Error{Column: 1, Reason: fmt.Sprintf("longer than %d bytes", maxPlainBytes)}
 	case !utf8.ValidString(text):
 		return nil, &Error{Column: 1, Reason: "not UTF-8"}
 	case strings.TrimSpace(text) == "":

@@ -15,7 +15,7 @@ const Revision = 1
 func PreserveMeaning(store, saved string) string {
 	store = cmp.Or(store, Alerts)
 	s, err := Read(store, saved)
-	if err != nil || s.isFirstRelease {
+	if err != nil {
 		return saved
 	}
 	if store == Alerts && s.Filter.hasTerm(func(n *Node) bool { return n.Kind == kindComparison && isShortName(n) }) {

@@ -18,10 +18,6 @@ const (
 // StoreField names the store of a row in a search of [AllStores]. It is not stored.
 const StoreField = "store"
 
-// firstReleasePrefix begins a search from the routes of the first release. Its words match only parts of an alert's
-// texts, and its time is that of the packet.
-const firstReleasePrefix = "#v1\n"
-
 // Search is a search as the user has written it.
 type Search struct {
 	Filter *Node
@@ -29,18 +25,14 @@ type Search struct {
 	// FilterText is the filter with ASCII punctuation, and without comments and the Chinese names of fields.
 	FilterText string
 
-	input          string
-	options        string // a leading options(…) clause with a space, or ""
-	isFirstRelease bool
+	input   string
+	options string // a leading options(…) clause with a space, or ""
 }
 
 // Read parses a search. It checks the grammar, and [ExpandFor] checks the values. The error is an *Error.
 func Read(store, input string) (*Search, error) {
 	if err := checkText(input, textMax); err != nil {
 		return nil, err
-	}
-	if text, ok := strings.CutPrefix(input, firstReleasePrefix); ok {
-		return newParser(text, tokenizeFirstRelease(text)).parseFirstRelease()
 	}
 	labels := rewriteLabels(input, store, nil /* isOwnField */)
 	punctuation := normalizePunctuation(labels.out.String())

@@ -33,7 +33,7 @@ func alertRow() *Row {
 	e.Addr(event.DestinationIP, netip.MustParseAddr("2001:db8::7"))
 	e.Uint(event.DestinationPort, 80)
 	e.Uint(event.EventCount, 5)
-	row := &Row{Ledger: LedgerValues{Priority: 1, GID: 77, PacketTime: 1e18, Detected: alertTime.Add(time.Minute).UnixNano()}}
+	row := &Row{Ledger: LedgerValues{Priority: 1, GID: 77, Detected: alertTime.Add(time.Minute).UnixNano()}}
 	row.Set(e, "440106/n1")
 	return row
 }
@@ -47,11 +47,7 @@ func checkMatches(t *testing.T, store string, row *Row, want bool, searches ...s
 			t.Errorf("Encode(%q) = %v, want no error", typed, err)
 			continue
 		}
-		forms := []string{typed, encoded.Text}
-		if !strings.HasPrefix(typed, firstReleasePrefix) {
-			forms = append(forms, encoded.Reading)
-		}
-		for _, form := range forms {
+		for _, form := range []string{typed, encoded.Text, encoded.Reading} {
 			filter, err := ExpandFor(store, form).Compile(alertTime.Add(10 * time.Minute))
 			if err != nil || filter.Match(row) != want {
 				t.Errorf("%s as %s: got the filter %v and %v, want a match: %t", typed, form, filter, err, want)
@@ -61,7 +57,7 @@ func checkMatches(t *testing.T, store string, row *Row, want bool, searches ...s
 	}
 }
 
-func TestShortNamesMatchAsInTheFirstRelease(t *testing.T) {
+func TestShortNamesMatchAlerts(t *testing.T) {
 	for want, searches := range map[bool][]string{
 		true: {
 			"", "*", "beacon", "eaco", "木马", `"possible 木马"`, "trojan", "440106", "sid=2019401", "SID = 2019401", "sid!=2019402",
@@ -76,12 +72,8 @@ func TestShortNamesMatchAsInTheFirstRelease(t *testing.T) {
 			"nothing or severity=1 and proto=udp", "detected>now-5m", "rev>0", "msg<ea", "77 gid=77", "2027 detected>now-1d",
 		},
 	} {
-		for _, search := range searches {
-			checkMatches(t, Alerts, alertRow(), want, search, firstReleasePrefix+search)
-		}
+		checkMatches(t, Alerts, alertRow(), want, searches...)
 	}
-	checkMatches(t, Alerts, alertRow(), true, firstReleasePrefix+"time<2002-01-01")
-	checkMatches(t, Alerts, alertRow(), false, firstReleasePrefix+"tcp", firstReleasePrefix+"a:b|c")
 }
 
 func TestBothSyntaxesMayBeMixed(t *testing.T) {
@@ -159,8 +151,6 @@ func TestMistakesHaveAPositionAndAreExplainedInChinese(t *testing.T) {
 		{"木马 colour=red", 4, "no field"},
 		{"sorce.ip=1", 1, "did you mean source.ip"},
 		{"sid=abc", 5, "is a number"},
-		{firstReleasePrefix + "sid=x", 5, "is a number"},
-		{firstReleasePrefix + "rule.id:=1", 1, "no field"},
 		{"目的端口：http", 6, "is a number"},
 		{"级别=特高", 4, "a severity is"},
 		{"src_ip=10.0.0", 8, "address or a prefix"},
@@ -197,7 +187,7 @@ func TestMistakesHaveAPositionAndAreExplainedInChinese(t *testing.T) {
 		{strings.Repeat("not ", 200), 361, "nested deeper"},
 		{"* | filter " + strings.Repeat("(", 200), 102, "nested deeper"},
 		{"*" + strings.Repeat("|skip 1", 300), 1402, "more than 200 pipes"},
-		{strings.Repeat("a ", 4000), 0, "too many terms"},
+		{strings.Repeat("a ", 8000), 0, "too many terms"},
 		{strings.Repeat("长", 6000), 5462, "longer than"},
 		{"a\xff", 2, "UTF-8"},
 	} {
@@ -210,23 +200,6 @@ func TestMistakesHaveAPositionAndAreExplainedInChinese(t *testing.T) {
 		chinese := i18n.Printer{Language: i18n.Chinese}.Message(err.Error())
 		if englishPhrase.MatchString(quotedOrExample.ReplaceAllString(chinese, `""`)) {
 			t.Errorf("%.40s: got %s, want only Chinese", c.search, chinese)
-		}
-	}
-}
-
-func TestEarlierReleasesGetAFormThatTheyRead(t *testing.T) {
-	for typed, want := range map[string]string{
-		"severity=1 msg~a":          "severity=1 msg~a",
-		"端口=80，81":                  `sid<0 "端口=80,81" or (port=80 or port=81)`,
-		"10.1.2.3 severity=1":       `sid<0 "10.1.2.3 severity=1" or (ip=10.1.2.3 or indicator="10.1.2.3") severity=1`,
-		"gid=1 time>2027/1/2":       `sid<0 "gid=1 time>2027/1/2" or gid=1 time>2027-01-02T00:00:00.000000000+08:00`,
-		"gid=1 tags:=a":             `sid<0 "gid=1 tags:=a" or sid="this search needs a later release" _time:"this search needs a later release"`,
-		"sid=1 tags:=a":             "#typed: \"sid=1 tags:=a\"\nrule.id:=\"1\" tags:=a",
-		"sid=1 | count()":           "#search: \"sid=1 | count()\"\nrule.id:=\"1\" | count()",
-		"#typed: \"a=b\"\na:=\"b\"": "#typed: \"a=b\"\na:=\"b\"",
-	} {
-		if got, err := Encode(Alerts, typed, 1000); err != nil || got.Text != want {
-			t.Errorf("%s: got %s and %v, want %s", typed, got.Text, err, want)
 		}
 	}
 }
@@ -294,7 +267,7 @@ func TestFindSlot(t *testing.T) {
 func FuzzRead(f *testing.F) {
 	for _, seed := range []string{
 		`sid=1 or (not msg~"a\"b" and ip=10.0.0.0/8)`, "端口 in （1，80） 且 非 木马", "time>2027/1/2 3:00 _time:[2026, now) offset 1h",
-		"a*b *c* 'd'* x:!=y {a=\"b\"} i(e*) z:range(1, 2]", "源地址：10.1.2.3，端口：80", firstReleasePrefix + "gid>1 a:b",
+		"a*b *c* 'd'* x:!=y {a=\"b\"} i(e*) z:range(1, 2]", "源地址：10.1.2.3，端口：80", "gid>1 a:b",
 		"非 ip::#note\nseverity",
 		"severity=1 | stats count, dc(a) if (b>1) n by c | sort -n | where n>1",
 	} {
@@ -322,7 +295,7 @@ func FuzzRead(f *testing.F) {
 			return
 		}
 		forms := []string{typed, encoded.Text}
-		if !x.Search.isFirstRelease && len(typed) < maxInputDepth {
+		if len(typed) < maxInputDepth {
 			forms = append(forms, "("+x.Search.FilterText+") dest_port=80")
 		}
 		var want bool

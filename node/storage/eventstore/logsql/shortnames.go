@@ -292,14 +292,11 @@ func (e *expander) compareShortTime(n *Node, field string) (*Node, error) {
 	}
 	condition, err := formatInstant(n.Text(), time.Now())
 	condition = n.Operator + condition
-	if n.Operator == "=" && !e.isFirstRelease {
+	if n.Operator == "=" {
 		condition, err = formatTimeCondition(n.Operator, n.Text(), time.Now())
 	}
 	if err != nil {
 		return nil, errorAt(e.input, n.valueStart, "%s is a time (2026-11-21T08:00:00+08:00, now-15m), and %q is not", n.Field, n.Text())
-	}
-	if field == "_time" && e.isFirstRelease {
-		field = ledgerPacketTime
 	}
 	if field != "_time" {
 		return newTerm(KindEqual, field, condition), nil

@@ -134,21 +134,6 @@ func tokenizeInput(s string) []token {
 	return tokens
 }
 
-// tokenizeFirstRelease splits a search of the first release, in which a word ends only at a space or an operator.
-func tokenizeFirstRelease(s string) []token {
-	return splitTokens(s, func(rest string, _ *token) int {
-		switch end := strings.IndexAny(rest, " \t\r\n(),\"=~!><"); {
-		case rest[0] == '"':
-			return quotedLen(rest)
-		case strings.HasPrefix(rest, "!="):
-			return len("!=")
-		case end >= 0:
-			return max(end, 1)
-		}
-		return len(rest)
-	})
-}
-
 // quotedLen returns the length of the quoted text at the start of s, or 1 if it has no end.
 func quotedLen(s string) int {
 	for i := 1; i < len(s); i++ {

@@ -56,7 +56,6 @@ type Node struct {
 	valueStart    int
 	quote         byte // the quote around the value, or 0
 	isFieldQuoted bool
-	isForeign     bool // it is written as in another product, which earlier releases do not read so
 	isList        bool // a KindOr that was written as a list of values
 	isSentence    bool // a KindOr of a text and the conditions that it spells out
 }

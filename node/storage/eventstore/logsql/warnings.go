@@ -170,7 +170,7 @@ func (s *Search) Loosen() (_ Warning, ok bool) {
 		}
 	}
 	visit(s.Filter)
-	if len(looser) == 0 || len(s.Pipes) > 0 || s.isFirstRelease {
+	if len(looser) == 0 || len(s.Pipes) > 0 {
 		return Warning{}, false
 	}
 	suggestion := s.options + formatReadingWith(s.Filter, looser)

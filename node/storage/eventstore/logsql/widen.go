@@ -55,19 +55,16 @@ func (e *expander) expandWord(n *Node, around polarity) *Node {
 	case n.Kind != KindPhrase || e.isInPipe:
 		return e.widen(n, around)
 	}
-	var alternatives []*Node
 	isAlertWord := e.store == Alerts && isLoose(n) && !around.hasSign
 	if isAlertWord {
 		around = polarity{} // "not" excludes all alerts that the word finds
 	}
-	if !e.isFirstRelease {
-		alternatives = append(alternatives, e.widen(n, around), e.matchOtherSpellings(n))
-		if !around.hasSign {
-			alternatives = append(alternatives, e.matchShownWord(n))
-		}
+	alternatives := []*Node{e.widen(n, around), e.matchOtherSpellings(n)}
+	if !around.hasSign {
+		alternatives = append(alternatives, e.matchShownWord(n))
 	}
 	// Chinese text matches anywhere already, and 10.0.0.1 must not find 10.0.0.12.
-	if e.isFirstRelease || isAlertWord && !hasHan(text) && !isAddressText(text) {
+	if isAlertWord && !hasHan(text) && !isAddressText(text) {
 		for _, field := range alertTextFields {
 			// The code of a site has only digits.
 			if field != "fengsui.site" || !strings.ContainsFunc(text, unicode.IsLetter) {

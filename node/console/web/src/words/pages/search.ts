@@ -22,10 +22,6 @@ export default {
         '按原写法没有结果，换一种写法可以查到。',
         'Nothing matches as written, but another spelling does.',
       ],
-      fewer_fields: [
-        '旧版本站点 {term} 可能只在部分字段中查找了关键词。',
-        'Sites of earlier releases ({term}) may have looked for the words in fewer fields.',
-      ],
       unknown_field: ['所查范围内没有字段 {term}。', 'No searched record has the field {term}.'],
       narrow_negation: ['排除 {term} 时只按完整的词匹配。', 'When negated, {term} matches whole words only.'],
       suggestion: ['可改为：{text}', 'Try: {text}'],

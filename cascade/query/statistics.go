@@ -4,24 +4,18 @@ import (
 	"errors"
 
 	"fengsui/cascade/wire"
-	"fengsui/internal/ability"
 )
-
-// revision is sent with each answer. It is this program's level; earlier releases only ask that it is not 0.
-const revision = uint32(ability.Current)
 
 // These are the reasons given for sites whose answer cannot be used.
 const (
-	tooOldText   = "it, or a site or node on the way to it, runs an earlier release that cannot answer this query"
 	foreignText  = "a third-party platform cannot answer this kind of query"
 	badStateText = "its statistics cannot be read"
 )
 
-// canAnswer reports whether a program of the given level can answer or relay q. One that cannot ignores the fields that
-// it does not know, and would answer another question than was asked.
-func canAnswer(level ability.Level, q *wire.Query) bool {
-	needsStatistics := q.GetGrouped() || q.GetFigure().GetRare() || q.GetStore() == StoreAll
-	return !needsStatistics || level.Can(ability.ComputeStatistics)
+// canPlatformAnswer reports whether a third-party platform can answer q. It is not told of statistics, rare values or a
+// search of all stores, and would answer another question than was asked.
+func canPlatformAnswer(q *wire.Query) bool {
+	return !q.GetGrouped() && !q.GetFigure().GetRare() && q.GetStore() != StoreAll
 }
 
 // asRefused returns a result without the rows and aggregates of p, which lists the sites that searched as refused. The
@@ -45,7 +39,7 @@ func (h *Hub) newAccumulator(q *wire.Query) (Accumulator, error) {
 	case q.GetFigure() != nil:
 		return nil, wire.Refuse(wire.CodeMalformed, "a grouped query cannot also ask for a top list or a histogram")
 	case h.cfg.NewAccumulator == nil:
-		return nil, wire.Refuse(wire.CodeVersion, "%s", tooOldText)
+		return nil, wire.Refuse(wire.CodeRejected, "it computes no statistics")
 	}
 	return h.cfg.NewAccumulator(q, h.cfg.Site)
 }
