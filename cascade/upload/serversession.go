@@ -443,7 +443,7 @@ func (ss *serverSession) waitForHead(ctx context.Context, head *journal.Signed) 
 // haltedMessage returns the instructions for operators about a disputed stream.
 func (ss *serverSession) haltedMessage(stream journal.Stream) string {
 	return wire.Clip(fmt.Sprintf("%s is halted: %s signed another head of its records than the one %s got through %s, so somebody has changed records on the way. "+
-		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --why TEXT", stream, stream.Origin,
+		"Compare exports of these sites; then, at %s: fengsui ledger resume %s --reason TEXT", stream, stream.Origin,
 		ss.cfg.Site,
 		ss.peer.Site, ss.cfg.Site, stream))
 }

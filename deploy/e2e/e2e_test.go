@@ -53,7 +53,7 @@ func TestChildrenOfThePackagedService(t *testing.T) {
 	r.host(`go test -c -o "$USB/confine" ./node/infra/sandbox`)
 	out, err := r.machine("a")(`dpkg -i /mnt/usb/*.deb; install /mnt/usb/confine /usr/local/bin
 		fengsui node init --site 440000 --node n1 --listen 10.20.0.1:7400
-		systemctl start fengsui; fengsui file judge --submit /bin/true
+		systemctl start fengsui; fengsui file analyse --submit /bin/true
 		cd /etc/systemd/system; install -D -m 644 /usr/share/doc/fengsui/cells.conf fengsui.service.d/cells.conf
 		echo ExecStartPre=/usr/local/bin/confine >>fengsui.service.d/cells.conf
 		systemctl daemon-reload; systemctl restart fengsui`)

@@ -269,8 +269,7 @@ in their own console and present it at this one. Prints the admission's id.
 		f.Var(&roles, "role", "what they may do here")
 		// --name is the visitor's login name at the site above.
 		name := f.String("name", "", "by which they log in at home")
-		duration := f.Duration("for", 0, "how long, up to a year")
-		f.Alias("duration", "for") // the help shows --duration; --for is accepted but hidden
+		duration := f.Duration("duration", 0, "how long, up to a year")
 		return func(ctx context.Context, c *api.Client) error {
 			if roles == nil || *duration == 0 {
 				return command.Usagef("want --role and --duration")

@@ -188,7 +188,7 @@ func TestEveryPrintedTextIsTranslated(t *testing.T) {
 					if lit, ok := n.(*ast.BasicLit); ok {
 						text, _ := literalOf(lit)
 						noun, _, _ := strings.Cut(text, " ")
-						nouns[listedName(noun)] = true
+						nouns[noun] = true
 					}
 					texts, headings := translatedIn(n)
 					for _, e := range texts {

@@ -163,9 +163,9 @@ func completeCommand(
 		// The word is the start of a flag's name.
 		candidates := []string{"--help"}
 		f.VisitAll(func(declared *flag.Flag) {
-			// Do not offer hidden flags or the short form -o. Offer --yes only if the synopsis lists it.
+			// Do not offer the short form -o. Offer --yes only if the synopsis lists it.
 			isUnlistedYes := declared.Name == "yes" && !strings.Contains(c.Args, "--yes")
-			if !f.Hidden(declared.Name) && declared.Name != "o" && !isUnlistedYes {
+			if declared.Name != "o" && !isUnlistedYes {
 				candidates = append(candidates, "--"+declared.Name)
 			}
 		})
@@ -243,7 +243,7 @@ func expectedValues(c command.Command, f *command.Flags, flagName string, index 
 	// The synopsis separates alternatives with "|".
 	choices := strings.Split(strings.Trim(placeholder, "…|,"), "|")
 	switch {
-	case placeholder == "" && slices.Contains([]string{"site", "scope", "origin", "issuer"}, flagName):
+	case placeholder == "" && slices.Contains([]string{"site", "scope", "issuer"}, flagName):
 		return []string{"SITE"}
 	case len(choices) == 1 && choices[0] != strings.ToUpper(choices[0]) && f.Completer(choices[0]) == nil:
 		// A single word with lower-case letters and no completer is only an example, such as 2m.

@@ -24,14 +24,14 @@ type Description struct {
 	Line      int
 }
 
-// Describe lists the commands with the flags that they actually accept, including hidden aliases.
+// Describe lists the commands with the flags that they actually accept.
 func Describe(ctx context.Context) []Description {
 	var all []Description
 	for _, c := range allCommands() {
 		if c.Hidden {
 			continue
 		}
-		d := Description{Name: c.Name, Spellings: append(shortFormsOf(c.Name), spellings(c.Name)...)}
+		d := Description{Name: c.Name, Spellings: append(shortFormsOf(c.Name), c.Name)}
 		run := runtime.FuncForPC(reflect.ValueOf(c.Run).Pointer())
 		d.File, d.Line = run.FileLine(run.Entry())
 		if f := declaredFlags(ctx, c, nil); f != nil {

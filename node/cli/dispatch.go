@@ -33,9 +33,7 @@ func newCommandTree() commandTree {
 	findOrAddChild := func(parent *cobra.Command, name, word string) *cobra.Command {
 		if byName[name] == nil {
 			byName[name] = &cobra.Command{
-				Use: word,
-				// Earlier spellings of the command still work.
-				Aliases:                    olderWordsFor(name),
+				Use:                        word,
 				SuggestionsMinimumDistance: 2,
 				DisableFlagParsing:         true,
 			}

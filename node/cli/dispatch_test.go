@@ -114,14 +114,16 @@ func TestLinesAreDispatched(t *testing.T) {
 		{"node", 2, "", "  node status  "},
 		{"node --json", 2, "", "  node status  "},
 		{"node --help", 0, "  node status  ", ""},
-		{"help decoy --lang zh", 0, "列出蜜罐的访问记录", ""},
+		{"help honeypot --lang zh", 0, "列出蜜罐的访问记录", ""},
 		{"config --help", 0, "config check", ""},
 		{"help upgrade", 0, "  upgrade cancel  ", ""},
 		{"agent -h", 0, "  agent enrol  ", ""},
 		{"detect --help --lang zh", 0, "用法：fengsui detect", ""},
 		{"upgrade --json status", 1, "", "fengsui: upgrade: "},
 		{"upgrade status", 1, "", "fengsui: upgrade status: no node is running"},
-		{"decoy touches -data @/a", 1, "", "fengsui: decoy touches: no node is running on @/a/"},
+		{"honeypot connections -data @/a", 1, "", "fengsui: honeypot connections: no node is running on @/a/"},
+		{"decoy list", 2, "", "fengsui: unknown command \"decoy\""},
+		{"site invite 440106 --ttl 1h", 2, "", "unknown flag --ttl"},
 		{"--data @/b honeypot connections", 1, "", "fengsui: honeypot connections: no node is running on @/b/"},
 		{"--data=@ version", 0, "fengsui " + thisBuild().Version, ""},
 		{"--data @ plan list", 2, "", "unknown flag --data"},
@@ -141,24 +143,6 @@ func TestLinesAreDispatched(t *testing.T) {
 		if code != c.code || !strings.Contains(out, c.stdout) || !strings.Contains(errs, c.stderr) ||
 			c.stdout == "" && out != "" || c.stderr == "" && errs != "" {
 			t.Errorf("%s: exit code %d\n%s\n%s", c.line, code, out, errs)
-		}
-	}
-}
-
-func TestEarlierNamesCallTheSameCommand(t *testing.T) {
-	t.Parallel()
-	tree, used := newCommandTree(), map[string]bool{}
-	for _, c := range commands() {
-		for _, name := range spellings(c.Name) {
-			if node, _, rest := tree.find(strings.Fields(name)); len(rest) > 0 || tree.commandOf[node].Name != c.Name {
-				t.Errorf("%s does not call %s", name, c.Name)
-			}
-			used[name], used[strings.Fields(name)[0]] = true, true
-		}
-	}
-	for older := range listedNames {
-		if !used[older] {
-			t.Errorf("there is no command %s", older)
 		}
 	}
 }
@@ -190,7 +174,7 @@ func TestCompletionWithoutANode(t *testing.T) {
 		"ho":                         "honeypot host :4",
 		"doct":                       "doctor :4",
 		"doctor --comp":              "--compliance :4",
-		"decoy c":                    "connections :4",
+		"honeypot c":                 "connections :4",
 		"help honeypot re":           "remove report :4",
 		"--data @ node sta":          "status :4",
 		"--la":                       "--lang :4",
@@ -242,7 +226,7 @@ func TestEveryCommandIsFoundByItsName(t *testing.T) {
 	tree := newCommandTree()
 	for _, c := range allCommands() {
 		node, _, rest := tree.find(append(strings.Fields(c.Name), "--json"))
-		if found := tree.commandOf[node]; found == nil || found.Name != c.Name || c.Name != listedName(c.Name) ||
+		if found := tree.commandOf[node]; found == nil || found.Name != c.Name ||
 			!slices.Equal(rest, []string{"--json"}) {
 			t.Errorf("%s: found %s, then %q", c.Name, node.Name(), rest)
 		}

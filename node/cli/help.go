@@ -174,16 +174,7 @@ func commandList(lang string, list []command.Command) string {
 func nounHelp(e command.Env, noun string) string {
 	return e.Sprintf("%s: %s\n\nusage: fengsui %s\n\n%s\n", noun, nounSummary(noun, e.Lang()), noun+" COMMAND …",
 		commandList(e.Lang(), commandsOf(noun))) +
-		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun) + olderNamesNote(e, noun)
-}
-
-// olderNamesNote returns a note with the former name of a renamed command or noun, or "" if there is none.
-func olderNamesNote(e command.Env, currentName string) string {
-	// spellings returns all accepted names, with the former ones first.
-	if older := spellings(currentName)[0]; older != currentName {
-		return e.Sprintf("\nThe earlier name `%s` works too.\n", older)
-	}
-	return ""
+		e.Sprintf("`fengsui help %s COMMAND` explains one.\n", noun)
 }
 
 func chineseHelp(c command.Command) helpzh.Entry {
@@ -224,7 +215,7 @@ func printCommandHelp(e command.Env, c command.Command, suffix string) error {
 	for _, word := range shortFormsOf(c.Name) {
 		text += e.Sprintf("\nThe short form is `fengsui %s`.\n", word)
 	}
-	return printText(e, text+olderNamesNote(e, c.Name)+suffix)
+	return printText(e, text+suffix)
 }
 
 func printConfigHelp(e command.Env) error {

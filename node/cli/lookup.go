@@ -48,7 +48,7 @@ func lookUpCommands(word string) []command.Command {
 func matchCommand(c command.Command, word string) int {
 	noun, _, _ := strings.Cut(c.Name, " ")
 	switch {
-	case containsWord(strings.Join(spellings(c.Name), " "), word):
+	case containsWord(c.Name, word):
 		return matchesName
 	case containsWord(c.Summary+" "+summaryIn(c, "zh"), word):
 		return matchesSummary

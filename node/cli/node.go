@@ -62,9 +62,7 @@ func runNodeInit(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e)
 	dataDir := f.String("data", cmp.Or(e.Getenv("FENGSUI_DATA"), command.DefaultDataDir), "data directory")
 	invitePath := f.String("invite", "", "file with the token")
-	// WaitFor declares --wait and --timeout. Its arguments are the limits without either flag and with a bare --wait.
-	// Both are 0, which means that the wait is unlimited unless a flag gives a duration.
-	wait := f.WaitFor(0, 0)
+	wait := f.Duration("timeout", 0, "how long to wait") // 0 sets no limit
 	builtin := f.Bool("builtin", true, "a new site has built-in detection on")
 	configFlags := command.ConfigFlags{Values: map[string]string{}}
 	configFlags.Declare(f)

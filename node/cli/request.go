@@ -95,8 +95,7 @@ func requestDecideCommand(verb, action, summary string) command.Command {
     fengsui request ` + verb + ` 7`,
 	}, "the number of one request", func(f *command.Flags) command.Action {
 		// The reason is shown to the requester.
-		why := f.String("why", "", "for who asked")
-		f.Alias("reason", "why")
+		why := f.String("reason", "", "for who asked")
 		return func(ctx context.Context, c *api.Client) error {
 			r, err := c.DecideRequest(ctx, f.Args[0], action, *why)
 			if err != nil {

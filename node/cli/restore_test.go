@@ -25,10 +25,8 @@ import (
 
 func TestTheRestoreTestKnowsEveryList(t *testing.T) {
 	for _, c := range commands() {
-		known := slices.ContainsFunc(spellings(c.Name), func(name string) bool {
-			return slices.Contains(notOfASite(), name) ||
-				slices.ContainsFunc(dataKinds(), func(k dataKind) bool { return strings.HasPrefix(k.list, name) })
-		})
+		known := slices.Contains(notOfASite(), c.Name) ||
+			slices.ContainsFunc(dataKinds(), func(k dataKind) bool { return strings.HasPrefix(k.list, c.Name) })
 		if (strings.HasSuffix(c.Name, " list") || strings.HasPrefix(c.Summary, "list ")) && !known {
 			t.Errorf("%s: add it to dataKinds, and to the table in docs/*/backup.md", c.Name)
 		}
@@ -227,12 +225,12 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	l.must("county", "node backup")
 	atLoss := l.fill("new")
 	l.must("county", "site revoke 44010699")
-	l.must("county", "user stop chen")
+	l.must("county", "user disable chen")
 	l.prints("city", "directory list assets --site 440106", "new-x")
 	l.prints("city", "audit list --site 440106 --limit 3", "stopped")
 	l.until(func() (faults []string) { // all is signed for
 		for _, m := range regexp.MustCompile(
-			`"produced":(\d+).*?"signed":(\d+)`).FindAllStringSubmatch(l.must("city", "ledger balance --json"), -1) {
+			`"produced":(\d+).*?"signed":(\d+)`).FindAllStringSubmatch(l.must("city", "ledger reconcile --json"), -1) {
 			if m[1] != m[2] {
 				faults = append(faults, m[0])
 			}

@@ -172,9 +172,7 @@ func (s *setup) parse(args []string) error {
 	f.Func("console", "sets console.listen", func(v string) error { s.configValues["console.listen"] = v; return nil })
 	f.StringVar(&s.dataDir, "data", s.env.Getenv("FENGSUI_DATA"), "data directory")
 	f.StringVar(&s.invitationPath, "invite", "", "file with the token")
-	// WaitFor declares --wait and --timeout. Its two arguments are the defaults for when no duration is given, and zero
-	// means no limit.
-	s.timeout = f.WaitFor(0, 0)
+	s.timeout = f.Duration("timeout", 0, "how long to wait") // 0 sets no limit
 	// Declare that, with --foreground, the command keeps printing until it is interrupted.
 	f.Stream("foreground")
 	f.StringVar(&s.firstUserName, "user", "admin", "name of the first account")

@@ -9,7 +9,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -160,24 +159,22 @@ func TestRestoreAsksBeforeItWrites(t *testing.T) {
 	}
 }
 
-func TestOlderSiteFlagsMeanTheSame(t *testing.T) {
+func TestTheFlagsOfSiteCommandsReachTheNode(t *testing.T) {
 	t.Parallel()
 	n := newRecordingNode(t, api.Status{})
-	for _, c := range []struct{ line, listed, older, sent string }{
-		{"site invite 440106", "--duration 2s", "--ttl 2s", "2000000000"},
-		{"node invite n2", "--duration 2s", "--ttl 2s", "2000000000"},
-		{"policy issue indicators feed FILE", "--observe 7s", "--watch 7s", "7000000000"},
-		{"policy issue indicators feed FILE", "--site 440100", "--target 440100", "440100"},
-		{"updates enable et-open", "--observe 7s", "--watch 7s", "7000000000"},
-		{"policy hold ruleset base", "--reason election", "--why election", "election"},
-		{"override add disable 1", "--reason scanner", "--note scanner", "scanner"},
-		{"request reject 7", "--reason later", "--why later", "later"},
-		{"topology retire 440100", "--timeout 1s", "--wait 1s", "440100"},
+	for _, c := range []struct{ line, flag, sent string }{
+		{"site invite 440106", "--duration 2s", "2000000000"},
+		{"node invite n2", "--duration 2s", "2000000000"},
+		{"policy issue indicators feed FILE", "--observe 7s", "7000000000"},
+		{"policy issue indicators feed FILE", "--site 440100", "440100"},
+		{"updates enable et-open", "--observe 7s", "7000000000"},
+		{"policy hold ruleset base", "--reason election", "election"},
+		{"override add disable 1", "--reason scanner", "scanner"},
+		{"request reject 7", "--reason later", "later"},
+		{"topology retire 440100", "--timeout 1s", "440100"},
 	} {
-		said, listed := n.try(t, c.line+" "+c.listed, "")
-		if _, older := n.try(t, c.line+" "+c.older, ""); len(listed) != 1 || !strings.Contains(listed[0], c.sent) ||
-			!slices.Equal(listed, older) {
-			t.Errorf("%s: %s sends %q (%s), %s sends %q", c.line, c.listed, listed, said, c.older, older)
+		if said, calls := n.try(t, c.line+" "+c.flag, ""); len(calls) != 1 || !strings.Contains(calls[0], c.sent) {
+			t.Errorf("%s %s sends %q (%s), want one call with %s", c.line, c.flag, calls, said, c.sent)
 		}
 	}
 }

@@ -86,7 +86,7 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 		{"triage act block g", "Site 440106 will block all traffic of 203.0.113.9 for 24 hours.", `"verb":"block"`},
 		{"triage act block g --duration 48h --lang zh", "站点 440106 将封禁 203.0.113.9 的全部流量，时长 48 小时。", `"hours":48`},
 		{
-			"triage act isolate g --confirm 10.0.0.7 --hours 2",
+			"triage act isolate g --confirm 10.0.0.7 --duration 2h",
 			"cut the host 10.0.0.7 (门户) off the network for 2 hours",
 			`"hours":2`,
 		},
@@ -101,7 +101,7 @@ func TestOperationsCommandsAskBeforeHarm(t *testing.T) {
 		{"directory remove assets k3", "k3 will be removed from the assets", "assets/k3"},
 		{"directory undo assets --lang zh", "将撤销资产导入（最近一次）", "assets"},
 		{"deferred cancel 3fa85f64", "3fa85f64 will be cancelled", "3fa85f64"},
-		{"ledger resume 440106/1/alert --why repaired", "440106/1/alert will be accepted again", `"repaired"`},
+		{"ledger resume 440106/1/alert --reason repaired", "440106/1/alert will be accepted again", `"repaired"`},
 		{"builtin off signatures", "no more alerts at this site: signatures", `"signatures"`},
 		{"builtin off all", "no more alerts at this site: all", `"all"`},
 		{"report act 440106-2026-12 discard", "The draft 440106-2026-12 will be deleted", "discard"},
@@ -164,7 +164,7 @@ func TestAlertListSaysWhatItLeavesOut(t *testing.T) {
 		{"--oldest", 100, true},
 		{"--all", 1500, false},
 		{"--site 440111 --limit 2", 2, false},
-		{"--origin 440111 --limit 1", 1, true},
+		{"--site 440111 --limit 1", 1, true},
 	} {
 		_, stdout, stderr, _ := n.typed(t, "alert list --json "+c.flags, "")
 		if rows := strings.Count(stdout,

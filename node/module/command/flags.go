@@ -29,13 +29,11 @@ type Flags struct {
 
 	dataDir, Config, server *string // set only for commands that call a node
 
-	format            string // value of -o
-	yes               bool   // value of --yes, which skips confirmation prompts
-	waitValueOptional bool   // --wait may be given without a duration
+	format string // value of -o
+	yes    bool   // value of --yes, which skips confirmation prompts
 	// streamFlags names the flags that make the command print until it is interrupted.
 	streamFlags []string
-	hidden      map[string]bool // older flags, omitted from suggestions and completion
-	skipInVisit map[string]bool // common flags and aliases, which Flags.Visit leaves out
+	skipInVisit map[string]bool // common flags, which Flags.Visit leaves out
 	completers  map[string]Completer
 }
 
@@ -51,7 +49,6 @@ func NewFlags(e Env) *Flags {
 	f := &Flags{
 		FlagSet:     fs,
 		Env:         e,
-		hidden:      map[string]bool{},
 		skipInVisit: map[string]bool{},
 		completers:  map[string]Completer{},
 	}
@@ -75,7 +72,7 @@ func (f *Flags) ParseArgs(args []string, minArgs, maxArgs int, expectedArgs stri
 	defer f.applyFormat()
 	// Apply --lang and -o first, so that they also govern the message for an error in an earlier flag. This call also
 	// rewrites --wait without a value, which package flag cannot parse.
-	args = f.preprocessArgs(args)
+	f.applyEarlyFlags(args)
 	// Package flag stops at the first positional argument, so collect that argument and parse again. Everything after
 	// "--" is positional.
 	for len(args) > 0 {

@@ -6,7 +6,6 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
 	"math/rand/v2"
@@ -262,58 +261,6 @@ func TestConfirmAsksOnlyOnATerminal(t *testing.T) {
 	}
 }
 
-func TestAliasesAreOneFlag(t *testing.T) {
-	declare := func(f *Flags) {
-		f.String("why", "", "")
-		f.Bool("wait", false, "")
-		f.Alias("reason", "why", "text")
-		f.Alias("wait", "follow")
-	}
-	for _, line := range []string{
-		"--reason a --wait -o json --yes", "--why=a --follow --lang zh", "-text a --follow=true",
-	} {
-		var seen []string
-		_, _, err := execute(t.Context(), Env{}, "x", line, declare, func(f *Flags) error {
-			f.Visit(func(given *flag.Flag) { seen = append(seen, given.Name+"="+given.Value.String()) })
-			return nil
-		})
-		if got := strings.Join(seen, " "); err != nil || got != "wait=true why=a" {
-			t.Errorf("%s: %s: %v", line, got, err)
-		}
-	}
-	for line, want := range map[string]string{
-		"--reasn a": "unknown flag --reasn; did you mean --reason?",
-		"--folow":   "unknown flag --folow",
-	} {
-		if _, _, err := execute(t.Context(), Env{}, "x", line, declare, nil); err == nil || err.Error() != want {
-			t.Errorf("%s: %v", line, err)
-		}
-	}
-}
-
-func TestWaitIsASwitchAndStillTakesATime(t *testing.T) {
-	for line, want := range map[string]string{
-		"":                    "1s []",
-		"--wait":              "1h0m0s []",
-		"--wait 440100":       "1h0m0s [440100]",
-		"--wait 5m a":         "5m0s [a]",
-		"-wait=0":             "0s []",
-		"--wait 0":            "0s []",
-		"--timeout 2m --wait": "2m0s []",
-		"--wait --timeout 2m": "2m0s []",
-	} {
-		var limit *time.Duration
-		got, _, err := execute(t.Context(), Env{}, "x", line,
-			func(f *Flags) { limit = f.WaitFor(time.Second, time.Hour) }, func(f *Flags) error {
-				f.Printf("%s %s", limit, f.Args)
-				return nil
-			})
-		if err != nil || got != want {
-			t.Errorf("%s: %s, want %s: %v", line, got, want, err)
-		}
-	}
-}
-
 func TestADurationTakesDays(t *testing.T) {
 	for line, want := range map[string]time.Duration{
 		"--duration 30d":  720 * time.Hour,
@@ -321,10 +268,7 @@ func TestADurationTakesDays(t *testing.T) {
 		"--duration 90m":  90 * time.Minute,
 	} {
 		var got *time.Duration
-		declare := func(f *Flags) {
-			got = f.Duration("for", 0, "")
-			f.Alias("duration", "for")
-		}
+		declare := func(f *Flags) { got = f.Duration("duration", 0, "") }
 		if _, _, err := execute(t.Context(), Env{}, "x add", line, declare, nil); err != nil || *got != want {
 			t.Errorf("%s: %v, %v", line, *got, err)
 		}

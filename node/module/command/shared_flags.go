@@ -6,9 +6,7 @@ import (
 	"flag"
 	"slices"
 	"strings"
-	"time"
 
-	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/i18n"
@@ -102,10 +100,9 @@ func IsBoolFlag(f *flag.Flag) bool {
 	return ok && b.IsBoolFlag()
 }
 
-// preprocessArgs runs before the flags are parsed. It applies --lang and -o at once, so that they also govern the
-// message for an error in an earlier flag. It also rewrites a --wait without a duration to --wait=true.
-func (f *Flags) preprocessArgs(args []string) []string {
-	args = slices.Clone(args)
+// applyEarlyFlags runs before the flags are parsed. It applies --lang and -o at once, so that they also govern the
+// message for an error in an earlier flag.
+func (f *Flags) applyEarlyFlags(args []string) {
 	for i := 0; i < len(args) && args[i] != "--"; i++ {
 		name, value, hasValue := SplitFlag(args[i])
 		declared := f.Lookup(name)
@@ -114,11 +111,6 @@ func (f *Flags) preprocessArgs(args []string) []string {
 		}
 		if !hasValue && i+1 < len(args) {
 			value = args[i+1]
-		}
-		// A --wait that has no "=value" and is not followed by a duration stands alone.
-		if name == "wait" && f.waitValueOptional && !hasValue && !isDuration(value) {
-			args[i] = "--wait=true"
-			continue
 		}
 		switch { // errors are ignored here, because parsing reports them later
 		case name == "lang":
@@ -132,12 +124,6 @@ func (f *Flags) preprocessArgs(args []string) []string {
 			i++ // the next argument was this flag's value
 		}
 	}
-	return args
-}
-
-func isDuration(value string) bool {
-	_, err := uservalue.ParseDuration(value)
-	return err == nil
 }
 
 // flagError converts an error of package flag to a help request or a usage error.
@@ -149,10 +135,10 @@ func (f *Flags) flagError(err error) error {
 	if !isUnknownFlag {
 		return Usagef("%s", err)
 	}
-	// Suggest a similar flag. Hidden and one-letter flags are not suggested, and very short input gets no suggestion.
+	// Suggest a similar flag. One-letter flags are not suggested, and very short input gets no suggestion.
 	var names []string
 	f.VisitAll(func(known *flag.Flag) {
-		if !f.Hidden(known.Name) && len(known.Name) > 1 {
+		if len(known.Name) > 1 {
 			names = append(names, known.Name)
 		}
 	})
@@ -199,34 +185,6 @@ func CommonFlags(e Env, args []string, streaming bool) ([]string, error) {
 	return rest, err
 }
 
-// Alias gives one flag several names. Users are shown preferred. The older names keep working, but are hidden. One of
-// the names must already be declared. Visit and ApplyGivenFlags see the flag under the declared name, whichever name
-// was typed.
-func (f *Flags) Alias(preferred string, older ...string) {
-	names := append([]string{preferred}, older...)
-	// The target is the first of the names that is already declared.
-	declaredIndex := slices.IndexFunc(names, func(name string) bool { return f.Lookup(name) != nil })
-	target := f.Lookup(names[declaredIndex])
-	for _, name := range names {
-		f.hidden[name] = name != preferred
-		if name == target.Name {
-			continue
-		}
-		f.redirect(name, target, func(v string) error { return f.Set(target.Name, v) })
-		f.skipInVisit[name] = true
-	}
-}
-
-// Hide keeps older flags out of suggestions and completion.
-func (f *Flags) Hide(names ...string) {
-	for _, name := range names {
-		f.hidden[name] = true
-	}
-}
-
-// Hidden reports whether a flag is kept only for compatibility with older scripts.
-func (f *Flags) Hidden(name string) bool { return f.hidden[name] }
-
 // Visit calls fn for each of the command's own flags that was given.
 func (f *Flags) Visit(fn func(*flag.Flag)) {
 	f.FlagSet.Visit(func(given *flag.Flag) {
@@ -234,28 +192,6 @@ func (f *Flags) Visit(fn func(*flag.Flag)) {
 			fn(given)
 		}
 	})
-}
-
-// WaitFor declares --wait and --timeout. For compatibility, --wait also accepts a duration. The result is the duration
-// given with either flag, ifBare if --wait was given without one, and ifUnset otherwise.
-func (f *Flags) WaitFor(ifUnset, ifBare time.Duration) *time.Duration {
-	limit := f.Duration("timeout", ifUnset, "how long to wait")
-	f.waitValueOptional = true
-	f.redirect("wait", f.Lookup("timeout"), func(v string) error {
-		switch v {
-		case "true": // a bare --wait, as rewritten by preprocessArgs
-			if f.typedText("timeout") == "" {
-				*limit = ifBare
-			}
-		case "false":
-			*limit = ifUnset
-		default:
-			return f.Set("timeout", v)
-		}
-		return nil
-	})
-	f.Lookup("wait").Usage = "wait for the result"
-	return limit
 }
 
 // Completer returns the candidates for shell completion. args are the arguments before the one being typed.

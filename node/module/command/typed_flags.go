@@ -1,7 +1,6 @@
 package command
 
 import (
-	"flag"
 	"time"
 
 	"fengsui/analyze/document/uservalue"
@@ -55,26 +54,6 @@ func (v *timeValue) String() string {
 		return ""
 	}
 	return time.Time(*v).Format(time.RFC3339Nano)
-}
-
-// redirectedFlag has the kind and the value of a flag, and its own way to be set.
-type redirectedFlag struct {
-	*uservalue.Flag
-	set func(text string) error
-}
-
-func (r redirectedFlag) Set(text string) error { return r.set(text) }
-
-// redirect declares a flag that is described like target, and whose text goes to set.
-func (f *Flags) redirect(name string, target *flag.Flag, set func(text string) error) {
-	switch typed, isTyped := target.Value.(*uservalue.Flag); {
-	case isTyped:
-		f.Var(redirectedFlag{Flag: typed, set: set}, name, target.Usage)
-	case IsBoolFlag(target):
-		f.BoolFunc(name, target.Usage, set)
-	default:
-		f.Func(name, target.Usage, set)
-	}
 }
 
 // typedText returns the text that was given for a flag with a kind, or "".

@@ -261,7 +261,7 @@ try {
     await press('查看证据')
     await page.waitForSelector('.viewer .trouble')
     assert.equal(await audited('夜班研判'), 2)
-    await cli('request', 'agree', String((await call(page, 'GET', '/requests'))[0].number))
+    await cli('request', 'approve', String((await call(page, 'GET', '/requests'))[0].number))
     await press('查看证据')
     await sees('.own .response', '系统管理员')
   })

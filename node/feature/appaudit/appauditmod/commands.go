@@ -219,12 +219,11 @@ signs; --clear leaves names and numbers in it unmasked. Traces and packages are 
 				"account": &request.Account,
 				"address": &request.Address,
 				"clue":    &request.Clue,
-				"why":     &request.Why,
+				"reason":  &request.Why,
 			} {
 				f.StringVar(field, name, "", "")
 			}
 			f.SetKind(uservalue.Address, "address")
-			f.Alias("reason", "why")
 			f.BoolVar(&request.Unmasked, "clear", false, "")
 			last := f.Duration("last", 7*24*time.Hour, "")
 			out := f.String("out", "", "")

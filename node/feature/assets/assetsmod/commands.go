@@ -168,9 +168,7 @@ rate is probes per second.
 			f.Var((*command.List)(&p.Exclude), "exclude", "what is never probed")
 			f.SetKind(uservalue.Hosts, "exclude")
 			until := f.Time("until", uservalue.Expiry, "its last day")
-			purposes := f.String("for", scanpermit.Inventory, "purposes")
-			// --purpose and --for are two names for the same flag.
-			f.Alias("purpose", "for")
+			purposes := f.String("purpose", scanpermit.Inventory, "purposes")
 			return func(ctx context.Context, c *api.Client) error {
 				// The authorisation lasts until the end of its last day, which defaults to 30 days from now.
 				year, month, day := time.Now().In(chinatime.Zone()).Date()

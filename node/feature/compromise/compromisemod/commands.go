@@ -138,7 +138,6 @@ In place of ID you may give an address or a name.
 	return command.ForNode("compromised act", usage, 2, 2,
 		"record what was done about a host", help, func(f *command.Flags) command.Action {
 			text := f.String("text", "", "the reason, or what was done")
-			f.Alias("text", "reason")
 			lift := f.Bool("lift", false, "also lift the isolation")
 			var undo undoOptions
 			f.BoolVar(&undo.isWanted, "undo", false, "with false: undo what was derived from the verdict")
@@ -178,7 +177,6 @@ Its later logs count again: keep it out with the key allow of its input. --undo 
 	return command.ForNode("compromised retract", "SENDER [--text TEXT] [--undo] [--site SITE] [--json]", 1, 1,
 		"take back all evidence from one sender of logs", help, func(f *command.Flags) command.Action {
 			text := f.String("text", "", "the reason, or what was done")
-			f.Alias("text", "reason")
 			undo := f.Bool("undo", false, "let the sender's evidence count again")
 			site := f.String("site", "", "a site below")
 			return func(ctx context.Context, c *api.Client) error {

@@ -71,7 +71,7 @@ func markFalse(ctx context.Context, c *api.Client, f *command.Flags, text string
 			return p.headline(&preview.Host) + p.consequences(preview.Items)
 		})
 	}
-	if err != nil { // the caller may lack the right to read, or the node may run an earlier release
+	if err != nil { // the caller may lack the right to read
 		if err := decide(); err != nil {
 			return err
 		}
@@ -145,7 +145,7 @@ func (p printer) remains(c *VerdictConsequences) string {
 
 // noteUnfinishedUndos names the false verdicts for which this site has something to undo.
 func noteUnfinishedUndos(ctx context.Context, c *api.Client, f *command.Flags) {
-	list, _ := ListUnfinishedUndos.Call(ctx, c, struct{}{}) // this is only a note, and earlier releases lack the route
+	list, _ := ListUnfinishedUndos.Call(ctx, c, struct{}{}) // this is only a note
 	for _, u := range list.Hosts {
 		f.Notef("%s is a false positive, but %d orders, indicators or cases rest on it: fengsui compromised act false %s --undo\n",
 			newPrinter(f).text(u.Host.Label()), u.Items, u.Host.ID)

@@ -162,8 +162,7 @@ func dataStatusCommand() command.Command {
 		`The cause of a failed scan is shown only at the source's own site.
 
     fengsui data status --site 440106`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "a site and all below it")
-			f.Alias("site", "scope")
+			scope := f.String("site", "", "a site and all below it")
 			return func(ctx context.Context, c *api.Client) error {
 				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: 1})
 				if err != nil {
@@ -179,10 +178,9 @@ func dataAlertsCommand() command.Command {
 		"list alerts about data, with type, level and asset", `Shows the newest 200 alert groups that are not closed.
 
     fengsui data alerts --days 30`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "a site and all below it")
+			scope := f.String("site", "", "a site and all below it")
 			days := f.Int("days", 7, "how far back")
 			f.SetKind(uservalue.Days, "days")
-			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				p, err := DataPosture.Call(ctx, c, DataPostureInput{Scope: triage.Scope(*scope), Days: *days})
 				if err != nil {

@@ -140,10 +140,8 @@ func printCreated(f *command.Flags, value any, id string) error {
 
 func inviteHosts(f *command.Flags) hostAction {
 	hosts := f.Int("hosts", 1, "")
-	valid := f.Duration("valid", 24*time.Hour, "")
+	valid := f.Duration("duration", 24*time.Hour, "")
 	group := f.String("group", "", "")
-	// Users see the flag as --duration. The older name --valid still works.
-	f.Alias("duration", "valid")
 	return func(ctx context.Context, c *api.Client) error {
 		invitation, err := InviteHosts.Call(ctx, c, api.BodyOf(HostInvite{Group: *group, Hosts: *hosts, Valid: *valid}))
 		if err != nil {
@@ -339,9 +337,7 @@ func changeLines(e command.Env, h *hosts.Host) (lines []any) {
 
 func isolateHost(f *command.Flags) hostAction {
 	var r HostIsolate
-	f.DurationVar(&r.Duration, "for", 4*time.Hour, "")
-	// Users see the flag as --duration. The older name --for still works.
-	f.Alias("duration", "for")
+	f.DurationVar(&r.Duration, "duration", 4*time.Hour, "")
 	f.StringVar(&r.Reason, "reason", "", "")
 	f.Var((*command.List)(&r.Allow), "allow", "")
 	f.SetKind(uservalue.Networks, "allow")

@@ -56,8 +56,7 @@ func declareAct(f *command.Flags, action blockstate.Action) command.Action {
 	order := blocking.OrderRequest{Action: action}
 	var files []string
 	f.StringVar(&r.Reason, "reason", "", "why")
-	f.DurationVar(&r.Duration, "for", time.Hour, "how long")
-	f.Alias("duration", "for")
+	f.DurationVar(&r.Duration, "duration", time.Hour, "how long")
 	f.TimeVar(&order.Until, "until", uservalue.Expiry, "when it ends")
 	f.BoolVar(&r.DryRun, "dry", false, "change nothing")
 	f.Var((*command.List)(&r.Devices), "on", "a device")
@@ -151,7 +150,7 @@ func settleEnd(f *command.Flags, r *response.Request, order *blocking.OrderReque
 		return nil
 	}
 	f.Visit(func(given *flag.Flag) {
-		if given.Name == "for" || given.Name == "duration" {
+		if given.Name == "duration" {
 			err = command.Usagef("give an order a duration or an end, not both")
 		}
 	})

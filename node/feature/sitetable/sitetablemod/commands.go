@@ -51,8 +51,7 @@ func runSiteInvite(ctx context.Context, e command.Env, args []string) error {
 	var request sitetable.Request
 	f.StringVar(&single.Name, "name", "", "what people call the site")
 	f.BoolVar(&single.Approve, "approve", false, "admit the site without a further decision")
-	f.DurationVar(&single.TTL, "ttl", 24*time.Hour, "how long the token is good for")
-	f.Alias("duration", "ttl")
+	f.DurationVar(&single.TTL, "duration", 24*time.Hour, "how long the token is good for")
 	path := f.String("table", "", "a spreadsheet of sites")
 	f.Var(&request.Columns, "column", "HEADING=FIELD; without a field the column is left out")
 	f.BoolVar(&request.Prune, "prune", false, "take the sites that the table lacks off the list")
@@ -66,7 +65,7 @@ func runSiteInvite(ctx context.Context, e command.Env, args []string) error {
 		return command.Usagef("--table takes the codes and names from the table")
 	case *path != "":
 		f.Visit(func(given *flag.Flag) {
-			if given.Name == "ttl" || given.Name == "duration" {
+			if given.Name == "duration" {
 				request.TTL = single.TTL
 			}
 		})

@@ -177,15 +177,10 @@ Also: --family --actor --stage --platform --description TEXT, --severity 1…4, 
 				return nil
 			})
 			f.BoolVar(&d.Share, "share", false, "")
-			days := f.Int("days", 0, "")
-			f.SetKind(uservalue.Days, "days")
 			duration := f.Duration("duration", 0, "")
-			f.Hide("days") // an older alternative to --duration, which is left out of suggestions and completion
 			return intelDecisionAction(f, d, "added", func() []string {
 				if *duration != 0 {
 					d.Until = time.Now().Add(*duration)
-				} else if *days != 0 {
-					d.Until = time.Now().AddDate(0, 0, *days)
 				}
 				return f.Args
 			})
@@ -220,8 +215,7 @@ func intelDismissCommand() command.Command {
 
     fengsui intel dismiss cdn.example.com --reason 'our supplier of updates'`, func(f *command.Flags) command.Action {
 			d := &threatintel.Decision{Act: threatintel.Dismiss}
-			f.StringVar(&d.Description, "why", "", "")
-			f.Alias("reason", "why")
+			f.StringVar(&d.Description, "reason", "", "")
 			return intelDecisionAction(f, d, "dismissed", func() []string { return f.Args })
 		})
 }

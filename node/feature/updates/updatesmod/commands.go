@@ -135,11 +135,11 @@ set other waves, as in "policy issue"; --at-once uses none. Omitted settings are
 			rollout := policymod.WaveFlags(f)
 			return func(ctx context.Context, c *api.Client) error {
 				// Send the roll-out settings only if their flags were given, so that omitted settings are kept. The
-				// five listed flags are those that fill rollout. (--observe is an alias of --watch.)
+				// five listed flags are those that fill rollout.
 				f.Visit(func(given *flag.Flag) {
 					if given.Name == "at-once" {
 						settings.SkipRollout = atOnce
-					} else if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
+					} else if slices.Contains([]string{"canary", "share", "observe", "limit", "on-failure"}, given.Name) {
 						settings.Rollout = rollout
 					}
 				})

@@ -1,6 +1,7 @@
 package vulnmgmtmod
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -29,7 +30,7 @@ func vulnListCommand() command.Command {
     fengsui vulnerability list log4j --only exposed`, func(f *command.Flags) command.Action {
 			var q vulnmgmt.Filter
 			for name, value := range map[string]*string{
-				"scope":  &q.Scope,
+				"site":   &q.Scope,
 				"host":   &q.Host,
 				"zone":   &q.Zone,
 				"system": &q.System,
@@ -40,7 +41,6 @@ func vulnListCommand() command.Command {
 				f.StringVar(value, name, "", "")
 			}
 			f.SetKind(uservalue.Host, "host")
-			f.Alias("site", "scope")
 			f.IntVar(&q.Limit, "limit", 50, "")
 			f.IntVar(&q.Offset, "offset", 0, "")
 			out := f.String("out", "", "")
@@ -126,18 +126,11 @@ func vulnDecideCommand() command.Command {
     fengsui vulnerability decide kqzmwhtrbdxaplte false --reason "Debian has fixed it"`,
 		func(f *command.Flags) command.Action {
 			reason := f.String("reason", "", "")
-			days := f.Int("days", 30, "")
-			f.SetKind(uservalue.Days, "days")
 			duration := f.Duration("duration", 0, "")
-			// --days is an older flag that still works but is not suggested. --duration overrides it.
-			f.Hide("days")
 			return func(ctx context.Context, c *api.Client) error {
 				verdict := vulnmgmt.Verdict{State: vulnmgmt.State(f.Args[1]), Reason: *reason}
 				if verdict.State == vulnmgmt.Accepted {
-					verdict.Until = time.Now().AddDate(0, 0, *days)
-					if *duration != 0 {
-						verdict.Until = time.Now().Add(*duration)
-					}
+					verdict.Until = time.Now().Add(cmp.Or(*duration, 30*24*time.Hour))
 				}
 				updated, err := DecideVulnerability.Call(ctx, c, DecideVulnerabilityInput{ID: f.Args[0], Body: verdict})
 				return command.Present(f, updated, err, risktext.For(f).State)

@@ -18,7 +18,7 @@ import (
 // riskPostureCommand returns the "risk posture" command. In each call of command.ForNode in this file, the two numbers
 // are the minimum and maximum number of positional arguments, where -1 means no limit.
 //
-// The flag --site is an alias of --scope. command.Present returns a call's error, or else prints its result: as JSON
+// command.Present returns a call's error, or else prints its result: as JSON
 // with --json, and otherwise as the text that risktext renders.
 func riskPostureCommand() command.Command {
 	return command.ForNode("risk posture", "[--site SITE] [--by type|place|system] [--json]", 0, 0,
@@ -27,8 +27,7 @@ func riskPostureCommand() command.Command {
 --by also scores the assets of each type, place or business system.
 
     fengsui risk posture --site 440100`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "")
-			f.Alias("site", "scope")
+			scope := f.String("site", "", "")
 			by := f.String("by", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				o, err := Posture.Call(ctx, c, PostureInput{Scope: *scope, By: *by})
@@ -45,11 +44,10 @@ func riskAssetsCommand() command.Command {
 important, exposed or unregistered, or an input of the posture. --out FILE.pdf or FILE.docx writes the assessment with its treatment plan.
 
     fengsui risk assets --only important`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "")
+			scope := f.String("site", "", "")
 			// --only selects assets by a property, such as "exposed", or by an input of the posture score.
 			only := f.String("only", "", "")
 			out := f.String("out", "", "")
-			f.Alias("site", "scope")
 			limit := f.Int("limit", 50, "")
 			offset := f.Int("offset", 0, "")
 			return func(ctx context.Context, c *api.Client) error {
@@ -90,8 +88,7 @@ func riskThreatsCommand() command.Command {
 		`Observed threats are the alerts of 7 days. Potential threats are the assets' vulnerabilities that are exploited elsewhere, and indicators that name the assets.
 
     fengsui risk threats`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "")
-			f.Alias("site", "scope")
+			scope := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				all, err := RiskThreats.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
@@ -139,8 +136,7 @@ func riskPathsCommand() command.Command {
 database or a login to which it has access.
 
     fengsui risk paths`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "")
-			f.Alias("site", "scope")
+			scope := f.String("site", "", "")
 			return func(ctx context.Context, c *api.Client) error {
 				g, err := AttackPaths.Call(ctx, c, ScopeInput{Scope: *scope})
 				if err == nil && f.Env.Format() != "" {
@@ -157,10 +153,9 @@ func riskExposureCommand() command.Command {
 		`Name vulnerabilities by their IDs, by an issued package (fengsui policy issue catalog NAME FILE), or by a warning whose text has their IDs.
 
     fengsui risk exposure CVE-2021-44228`, func(f *command.Flags) command.Action {
-			scope := f.String("scope", "", "")
+			scope := f.String("site", "", "")
 			pack := f.String("package", "", "")
 			warning := f.String("warning", "", "")
-			f.Alias("site", "scope")
 			return func(ctx context.Context, c *api.Client) error {
 				f.Rows("assets")
 				e, err := Exposure.Call(ctx, c, posture.Query{

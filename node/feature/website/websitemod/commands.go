@@ -154,10 +154,9 @@ func websiteListCommand() command.Command {
 			"\n    fengsui website list --only unsafe" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			scope := f.String("scope", "", "this site and all below it")
+			scope := f.String("site", "", "this site and all below it")
 			only := f.String("only", "", "only these")
 			limit := f.Int("limit", 1000, "how many at most")
-			f.Alias("site", "scope")
 			c, err := f.ParseAndDial(args, 0, 1, "")
 			if err != nil {
 				return err
@@ -208,8 +207,7 @@ func websiteShowCommand() command.Command {
 			"vulnerability checks and crawling scans.\n\n    fengsui website show 4401060001" + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			owner := f.String("owner", "", "the site that has entered it")
-			f.Alias("site", "owner")
+			owner := f.String("site", "", "the site that has entered it")
 			c, err := f.ParseAndDial(args, 1, 1, "the ID of a website")
 			if err != nil {
 				return err

@@ -39,8 +39,7 @@ the level ("level" with --json): priority 1 is high, 2 medium and the rest low, 
 
 func runAlertList(ctx context.Context, e command.Env, args []string) error {
 	f := command.NewFlags(e).ForNode()
-	origin := f.String("origin", "", "only alerts raised at this site")
-	f.Alias("site", "origin")
+	origin := f.String("site", "", "only alerts raised at this site")
 	all := f.Bool("all", false, "every alert, the oldest first")
 	since := f.Time("since", uservalue.PastTime, "not older than this")
 	until := f.Time("until", uservalue.PastTime, "older than this")
@@ -271,8 +270,7 @@ func alertTailCommand() command.Command {
     fengsui alert tail 'event.severity:>=中危'` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			origin := f.String("origin", "", "only alerts raised at this site")
-			f.Alias("site", "origin")
+			origin := f.String("site", "", "only alerts raised at this site")
 			fromStart := f.Bool("from-start", false, "print what is already there first")
 			c, err := f.ParseAndDial(args, 0, -1, "")
 			if err != nil {

@@ -180,9 +180,7 @@ is itself audited.
 		var r AuditExport
 		addAuditRangeFlags(f, &r.Since, &r.Until, &r.Site)
 		f.StringVar(&r.Format, "format", "csv", "csv, jsonl or fsx")
-		f.StringVar(&r.Reason, "why", "", "written into the audit")
-		// --reason is another name for --why.
-		f.Alias("reason", "why")
+		f.StringVar(&r.Reason, "reason", "", "written into the audit")
 		return func(ctx context.Context, c *api.Client) error {
 			if r.Reason == "" {
 				return command.Usagef("want --reason")

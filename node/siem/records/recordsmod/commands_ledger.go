@@ -102,9 +102,7 @@ investigate the site that altered them, and resume the stream. The altered recor
     fengsui ledger resume 440106/1797498479/alert --reason "the disk of 440100 was broken"` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			// --reason is the documented name of the flag, and --why is accepted too.
-			reason := f.String("why", "", "the reason, for the audit")
-			f.Alias("reason", "why")
+			reason := f.String("reason", "", "the reason, for the audit")
 			c, err := f.ParseAndDial(args, 1, 1, "a record stream")
 			if err != nil {
 				return err
@@ -169,11 +167,9 @@ audit log records who exported what, and why.
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			var r api.ExportRequest
-			f.StringVar(&r.Origin, "origin", "", "only records of this site")
-			f.Alias("site", "origin")
+			f.StringVar(&r.Origin, "site", "", "only records of this site")
 			f.StringVar(&r.Class, "class", "", "only records of this class")
-			f.StringVar(&r.Reason, "why", "", "the reason, for the audit")
-			f.Alias("reason", "why")
+			f.StringVar(&r.Reason, "reason", "", "the reason, for the audit")
 			since := f.Time("since", uservalue.PastTime, "only what was received here since then")
 			// "--withhold who" omits identifying data from the export: addresses, accounts and excerpts.
 			withhold := f.String("withhold", "", "who: keep back whom it happened to")

@@ -89,8 +89,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.all = f.Bool("all", false, "with --format: all rows, not the newest only")
 	f.excel = f.Bool("excel", false, "with --format csv: a byte order mark and Beijing time, for a spreadsheet")
 	f.decrypt = f.Bool("clear", false, "decrypt encrypted values; needs --reason")
-	f.reason = f.String("why", "", "why you ask: stands in the audit")
-	f.Alias("reason", "why")
+	f.reason = f.String("reason", "", "why you ask: stands in the audit")
 	f.saved = f.String("saved", "", "run the saved search of this name")
 	return f
 }

@@ -51,8 +51,7 @@ output; default: SHA256.kept in the current directory). The audit log records wh
 func writeEvidence(ctx context.Context, e command.Env, args []string, argDescription, extension string) error {
 	f := command.NewFlags(e).ForNode()
 	var request EvidenceRequest
-	f.StringVar(&request.Why, "why", "", "the reason, for the audit")
-	f.Alias("reason", "why")
+	f.StringVar(&request.Why, "reason", "", "the reason, for the audit")
 	outPath := f.String("out", "", "file to write")
 	showLayers := false
 	if extension != "" {

@@ -101,7 +101,7 @@ func readFiles(e command.Env, r *api.PolicyRequest, names []string) error {
 		// The API accepts file names of at most 255 characters.
 		r.Files = append(r.Files, api.PolicyFile{Name: fmt.Sprintf("%.255s", file.Name), Content: file.Content})
 	}
-	if len(r.Files) == 1 { // older nodes accept only Body, not Files
+	if len(r.Files) == 1 { // the node keeps a body as it is, if that is canonical
 		r.Body = r.Files[0].Content
 		r.Files = nil
 	}

@@ -25,7 +25,7 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 	}
 	preview, err := PreviewPolicy.Call(ctx, c, api.BodyOf(r))
 	switch {
-	case err != nil: // an older node has no preview
+	case err != nil:
 		prompt += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)
 	case preview.Covers != nil:
 		prompt += coveredLines(f, preview.Covers)

@@ -29,9 +29,8 @@ SELECTOR  2019401,2019402 | 2019400-2019499 | group:FILE | classtype:NAME | "met
 
     fengsui override add disable 2029994 --reason "our own scanner"
     fengsui override add level group:emerging-info low`, func(f *command.Flags) command.Action {
-			note := f.String("note", "", "why")
+			note := f.String("reason", "", "why")
 			name := overridesFlag(f)
-			f.Alias("reason", "note")
 			return func(ctx context.Context, c *api.Client) error {
 				change, err := override.New(f.Args, *note)
 				if err != nil {

@@ -26,8 +26,7 @@ In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then
 
 // parsePolicyRequest parses the flags and arguments that `policy issue` and `policy check` share.
 func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, err error) {
-	f.Var((*command.List)(&r.Targets), "target", "site the policy is for")
-	f.Alias("site", "target")
+	f.Var((*command.List)(&r.Targets), "site", "site the policy is for")
 	f.Var((*command.List)(&r.Terms.Tiers), "tier", "province, city or county")
 	f.Var((*command.List)(&r.Terms.Labels), "label", "only sites with this label")
 	f.Var((*command.List)(&r.Terms.Needs), "needs", "KIND/NAME that must be in force first")
@@ -60,7 +59,7 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	}
 	// The policy is rolled out in waves only if one of the wave flags was given.
 	f.Visit(func(given *flag.Flag) {
-		if slices.Contains([]string{"canary", "share", "watch", "limit", "on-failure"}, given.Name) {
+		if slices.Contains([]string{"canary", "share", "observe", "limit", "on-failure"}, given.Name) {
 			r.Rollout = plan
 		}
 	})
@@ -75,8 +74,7 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 func WaveFlags(f *command.Flags) *api.RolloutPlan {
 	plan := &api.RolloutPlan{Limits: map[string]float64{}}
 	f.Var((*command.List)(&plan.Canaries), "canary", "site or label that gets it first")
-	f.DurationVar(&plan.ObservationPeriod, "watch", 0, "for how long each wave has to stay healthy")
-	f.Alias("observe", "watch")
+	f.DurationVar(&plan.ObservationPeriod, "observe", 0, "for how long each wave has to stay healthy")
 	f.StringVar(&plan.OnFailure, "on-failure", "", "pause or rollback")
 	f.Func("share", "per cent of the sites", func(s string) error {
 		for item := range strings.SplitSeq(s, ",") {
@@ -253,8 +251,7 @@ func policyActionCommand(verb, pastTense, summary, help string) command.Command 
 			var request api.PolicyAction
 			switch verb {
 			case "hold":
-				f.StringVar(&request.Why, "why", "", "the reason")
-				f.Alias("reason", "why")
+				f.StringVar(&request.Why, "reason", "", "the reason")
 				f.Uint64Var(&request.Version, "version", 0, "the version to stay on")
 				fallthrough
 			case "release":

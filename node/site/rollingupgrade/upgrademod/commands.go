@@ -46,8 +46,7 @@ func runUpgrade(ctx context.Context, e command.Env, args []string) error {
 	scope := f.String("scope", "site", "site or subtree")
 	const isNewOrder = true
 	waitAndPrint := upgradePrinter(f, isNewOrder)
-	f.Var((*command.List)(&r.Targets), "target", "only this site and those below it")
-	f.Alias("site", "target")
+	f.Var((*command.List)(&r.Targets), "site", "only this site and those below it")
 	f.DurationVar(&r.HealthyFor, "settle", 30*time.Second, "how long a node must be healthy")
 	f.DurationVar(&r.Within, "within", 5*time.Minute, "after this it goes back")
 	f.BoolVar(&r.AllowOlder, "older", false, "allow an earlier version, or one whose order is unknown")

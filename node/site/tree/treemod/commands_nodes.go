@@ -91,8 +91,7 @@ func nodeReplaceCommand() command.Command {
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			reason := f.String("reason", "", "kept with the decision")
-			ttl := f.Duration("ttl", defaultTTL, "how long the token is good for")
-			f.Alias("duration", "ttl")
+			ttl := f.Duration("duration", defaultTTL, "how long the token is good for")
 			c, err := f.ParseAndDial(args, 1, 1, "one node name, such as n2")
 			if err != nil {
 				return err
@@ -149,8 +148,7 @@ func nodeInviteCommand() command.Command {
     fengsui node invite n2 > n2.token` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			ttl := f.Duration("ttl", defaultTTL, "how long the token is good for")
-			f.Alias("duration", "ttl")
+			ttl := f.Duration("duration", defaultTTL, "how long the token is good for")
 			if err := f.ParseArgs(args, 0, 1, "at most one node name"); err != nil {
 				return err
 			}

@@ -273,8 +273,7 @@ type treeOrder struct {
 
 func newTreeOrder(e command.Env, verb topology.Verb) *treeOrder {
 	o := &treeOrder{Flags: command.NewFlags(e).ForNode(), Order: topology.Order{Verb: verb}}
-	// The two arguments are the time to wait by default, and the time to wait if --wait is given without a duration.
-	o.timeout = o.WaitFor(2*time.Minute, 2*time.Minute)
+	o.timeout = o.Duration("timeout", 2*time.Minute, "how long to wait")
 	// --force carries out the order without waiting for the sites involved to confirm it.
 	o.BoolVar(&o.Force, "force", false, "wait for no site's word")
 	return o

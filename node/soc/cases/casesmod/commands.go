@@ -124,8 +124,7 @@ and received late; false and withheld are findings from above.`,
 
 func (k caseKind) filterFlags(f *command.Flags) *cases.Filter {
 	filter := &cases.Filter{Kind: cases.Kind(k)}
-	f.StringVar(&filter.Scope, "scope", "", "this site and all below it")
-	f.Alias("site", "scope")
+	f.StringVar(&filter.Scope, "site", "", "this site and all below it")
 	f.StringVar(&filter.Unit, "unit", "", "ID of a unit")
 	f.BoolVar(&filter.Drill, "drill", false, "drills in the place of live cases")
 	f.TimeVar(&filter.From, "since", uservalue.PastTime, "opened then or later")
@@ -246,8 +245,7 @@ func (k caseKind) openRequestFlags(f *command.Flags) *cases.OpenRequest {
 	case warnings:
 		f.StringVar(&request.Colour, "colour", "", "blue, yellow, orange or red")
 		f.StringVar(&request.Indicators, "indicators", "", "name of an issued list")
-		f.Func("target", "a site with all below it", appendFlagValue(&request.Targets))
-		f.Alias("site", "target")
+		f.Func("site", "a site with all below it", appendFlagValue(&request.Targets))
 		return request
 	case tickets:
 		f.IntVar(&request.Severity, "severity", 0, "1 critical to 4 low")

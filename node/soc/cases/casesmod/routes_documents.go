@@ -112,7 +112,7 @@ func documentRoutes(router *api.Router, engine CasesPort, m *Module) {
 		// The signed export is the input of `fengsui plan evaluate`. The summary calls that command by an alias.
 		Path:    RouteCaseExport,
 		ID:      "export-case",
-		Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan judge",
+		Summary: "A case with its plan and calendar, signed by the site, for: fengsui plan evaluate",
 	},
 		func(ctx context.Context, caller cases.Caller, in *numberInput) (string, []byte, error) {
 			export, err := engine.Export(ctx, caller, in.Number)

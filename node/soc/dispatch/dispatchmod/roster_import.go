@@ -125,8 +125,7 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 				if err != nil {
 					return err
 				}
-				jsonRoster, err := rosterJSON(request.Content)
-				if err != nil {
+				if _, err := rosterJSON(request.Content); err != nil {
 					return command.Usagef("read %s: %v", f.Args[0], err)
 				}
 				// Ask before replacing an existing roster. That is impossible if the file is "-", because standard
@@ -141,10 +140,6 @@ FILE may also be JSON. A shift lasts until the next begins; the persons of a pos
 					if err != nil {
 						return err
 					}
-				}
-				// send a JSON roster through SetRoster, which nodes of earlier releases support too
-				if jsonRoster != nil && !request.DryRun {
-					return SetRoster.Do(ctx, c, api.BodyOf(*jsonRoster))
 				}
 				result, err := ImportRoster.Call(ctx, c, api.BodyOf(request))
 				err = command.Present(f, result, err, dispatchtext.For(f.Env.Stdout).RosterImported)

@@ -46,7 +46,7 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
     fengsui triage list --state open --level 1,2` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) (err error) {
 			f := command.NewFlags(e).ForNode()
-			scope := f.String("scope", "", "this site and all below it")
+			scope := f.String("site", "", "this site and all below it")
 			states := f.String("state", "", "only these")
 			levels := f.String("level", "", "only these")
 			from := f.Time("since", uservalue.PastTime, "not older than this")
@@ -54,7 +54,6 @@ level, count, outcome, title, rule, attacker, victim, asset, site and state.
 			limit := f.Int("limit", 100, "how many at most")
 			attack := f.String("attack", "", "only the groups of this attack")
 			threats := f.String("threat", "", "only these")
-			f.Alias("site", "scope")
 			outcomes := f.String("outcome", "", "only these")
 			detectors := f.String("detector", "", "only these")
 			minCount := f.Uint64("min-count", 0, "only groups of at least so many matches")
@@ -129,9 +128,8 @@ Breaches come first.
     fengsui triage attacks --since 72h` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			scope := f.String("scope", "", "this site and all below it")
+			scope := f.String("site", "", "this site and all below it")
 			since := f.Time("since", uservalue.PastTime, "not older than this")
-			f.Alias("site", "scope")
 			// The rows of the JSON output are in its member "attacks".
 			f.Rows("attacks")
 			if err := f.ParseArgs(args, 0, 0, ""); err != nil {
@@ -349,7 +347,7 @@ func blockRefusalNote(ctx context.Context, e command.Env, c *api.Client, a *tria
 	if a.Verb != triage.Block || a.Undone {
 		return ""
 	}
-	list, _ := blockingmod.ListOrders.Call(ctx, c, blocking.OrderFilter{Target: a.ID}) // an earlier release has no such list
+	list, _ := blockingmod.ListOrders.Call(ctx, c, blocking.OrderFilter{Target: a.ID}) // this is only a note
 	for _, order := range list.Orders {
 		for _, effect := range order.Effects {
 			switch effect.State {
@@ -381,10 +379,7 @@ On a terminal, a block, an isolation and a suppression are described and must be
 			var d triage.Decision
 			f.StringVar(&d.Text, "text", "", "the reason, or the note")
 			f.StringVar(&d.Suppress, "suppress", "", "silence the rule for the pair, the source or the target")
-			f.IntVar(&d.Hours, "hours", 0, "how long a block or suppression lasts")
-			f.SetKind(uservalue.Hours, "hours")
 			declareDurationFlag(f, &d.Hours)
-			f.Hide("hours")
 			f.StringVar(&d.Text, "reason", "", "why it is done")
 			// --over acts on a group even if it is assigned to another analyst or has already been closed.
 			f.BoolVar(&d.Override, "over", false, "also what somebody else has")
@@ -494,9 +489,8 @@ The audit logs of both sites record who asked, and why.
 			command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
-			reason := f.String("why", "", "the reason, for the audit")
+			reason := f.String("reason", "", "the reason, for the audit")
 			outPath := f.String("out", "", "file for the packets")
-			f.Alias("reason", "why")
 			if err := f.ParseArgs(args, 1, 1, "the id of an alert or a group"); err != nil {
 				return err
 			}

@@ -82,11 +82,8 @@ var UndoTriage = api.Endpoint[api.Body[UndoRequest], triage.Outcome]{
 	Summary:  "Take acts back",
 }
 
-// Decide applies a decision to alert groups. It sends an order to the route that earlier releases require.
+// Decide applies a decision to alert groups.
 func Decide(ctx context.Context, c *api.Client, decision triage.Decision) (triage.Outcome, error) {
-	if decision.CreatesOrder() {
-		return OrderTriage.Call(ctx, c, api.BodyOf(decision))
-	}
 	return Triage.Call(ctx, c, api.BodyOf(decision))
 }
 

@@ -32,7 +32,7 @@ export default async function (stage) {
       await open(page, '/watch/data?view=sources', '.view')
       await does(page, '.view', '添加数据源', { id: '社保库', address, database: 'postgres', user: 'reader' })
       await sees(page, '.list', '当前没有授权')
-      await demo.cli('county', 'asset', 'authorise', '127.0.0.1', '--reference', '天政数函 31 号', '--by', '何俊杰', '--for', 'data')
+      await demo.cli('county', 'asset', 'authorise', '127.0.0.1', '--reference', '天政数函 31 号', '--by', '何俊杰', '--purpose', 'data')
       await page.locator('tr', { hasText: '社保库' }).getByText('立即检索').click()
       await sees(page, '.list', '已检索 4 项')
       await shot(page, 'data-sources')

@@ -92,7 +92,7 @@ export default async function (stage) {
 
   await step('linkage: an isolation waits for the approval that the plan asks for', async () => {
     const host = '10.106.8.11'
-    assert.match(await demo.cli(site, 'linkage', 'isolate', host, '--reason', '发现网页后门'), /waiting/)
+    assert.match(await demo.cli(site, 'response', 'isolate', host, '--reason', '发现网页后门'), /waiting/)
     const page = await person('duty', site)
     await press(page, '直接下达给设备…')
     await page.fill('dialog[open] [name=target]', host)
@@ -115,9 +115,9 @@ export default async function (stage) {
     await reaches(page, '已解除')
     assert.ok(await firewall.passes(host))
 
-    const block = JSON.parse(await demo.cli(site, 'linkage', 'list', '203.0.113.41', '--json'))
-    assert.match(await demo.cli(site, 'linkage', 'lift', block.id, '通报撤回'), /: ended/)
-    await demo.cli(site, 'linkage', 'remove', '边界防火墙')
+    const block = JSON.parse(await demo.cli(site, 'response', 'list', '203.0.113.41', '--json'))
+    assert.match(await demo.cli(site, 'response', 'lift', block.id, '通报撤回'), /: ended/)
+    await demo.cli(site, 'response', 'remove', '边界防火墙')
     await demo.cli(site, 'policy', 'withdraw', 'plan', 'linked')
     await clear()
   })
@@ -130,10 +130,10 @@ export default async function (stage) {
     await admin.selectOption('dialog[open] [name=service]', 'redis')
     await submit(admin, { id: '缓存服务器', listen: '127.0.0.1:0' })
     await clear()
-    await demo.cli(site, 'decoy', 'set', '运维平台', '--service', 'web', '--listen', '127.0.0.1:0')
+    await demo.cli(site, 'honeypot', 'set', '运维平台', '--service', 'web', '--listen', '127.0.0.1:0')
     const visit = (service, localAddress, said) =>
       until(`the ${service} decoy answers`, async () => {
-        const { state } = JSON.parse((await demo.cli(site, 'decoy', 'list', '--json')).split('\n').find((line) => line.includes(`"${service}"`)))
+        const { state } = JSON.parse((await demo.cli(site, 'honeypot', 'list', '--json')).split('\n').find((line) => line.includes(`"${service}"`)))
         return text(connect({ host: '127.0.0.1', port: state.address.split(':')[1], localAddress }).end(said)).catch(() => '')
       })
     await visit('web', '127.0.0.23', 'GET / HTTP/1.0\r\n\r\n')
