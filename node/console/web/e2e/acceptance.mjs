@@ -4,7 +4,7 @@ import { settled } from './browser.mjs'
 
 export async function testAcceptance({ page, step, press, sees, picture }) {
   await step("the tester's page shows the settings, and each of its 38 tests opens a page", async () => {
-    await page.goto('/admin/acceptance')
+    await page.goto('/admin/compliance#acceptance')
     for (const check of ['retention', 'volume', 'channel', 'ntp', 'console', 'clients']) await page.waitForSelector(`[data-check=${check}]`)
     await picture('acceptance')
     const addresses = await page.locator('.acceptance tbody a').evaluateAll((links) => links.map((a) => a.getAttribute('href')))

@@ -54,7 +54,7 @@ export async function tick(page, name, { asked = false } = {}) {
 /** The overview shows, under one of the five kinds of monitoring, an alert of the last minutes. */
 export async function watched({ open, until }, page, kind) {
   await until(`news of the kind ${kind}`, async () => {
-    await open(page, '/watch/threats?span=1h', '.five section')
+    await open(page, '/situation?span=1h&view=manage', '.five section')
     return page.locator(`.five .${kind} .newest .note`, { hasText: /刚|秒|\b[1-4] 分/ }).count()
   })
 }

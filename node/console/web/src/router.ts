@@ -1,7 +1,6 @@
 import { createRouter, createWebHistory, type RouteRecordRaw } from 'vue-router'
 import { client, unwrap, wallToken } from './api/client'
 import { casePath } from './cases'
-import { listRedirects } from './old-addresses'
 import { refreshSession, hasRight, session } from './session'
 
 declare module 'vue-router' {
@@ -466,7 +465,6 @@ const routes: RouteRecordRaw[] = [
     component: CompromisedHost,
     meta: { right: 'own', rail: 'compromised' },
   },
-  ...listRedirects(),
   // This matches unknown paths, and also '/', which a guard below redirects to the user's home page.
   { path: '/:rest(.*)*', name: 'home', component: NotFound },
 ]

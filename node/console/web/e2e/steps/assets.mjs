@@ -65,7 +65,7 @@ export default async function (stage) {
     await raise(stage, 'sibling', { sid: 9900190, options })
     const duty = await person('duty')
     await until('the exploit under its kind', async () => {
-      await open(duty, '/watch/threats?span=1h', '.five section')
+      await open(duty, '/situation?span=1h&view=manage', '.five section')
       return duty.locator('.five .weakness .newest', { hasText: 'Exploit of a portal' }).count()
     })
     await watched(stage, duty, 'weakness')

@@ -72,7 +72,7 @@ export default async function ({ step, person, demo, open, check, examine, call,
     const page = await person('analyst')
     await demo.cut('sibling')
     try {
-      await open(page, '/search/dashboards?id=http', '.result-notes:has-text("白云区")') // the address of earlier releases
+      await open(page, '/search/hunts?dashboard=http', '.result-notes:has-text("白云区")')
     } finally {
       await demo.mend('sibling')
     }

@@ -114,7 +114,7 @@ export default async function (stage) {
     const [pdf] = await Promise.all([city.waitForEvent('download'), press(city, head, 'PDF')])
     assert.match(await readFile(await pdf.path(), 'latin1'), /^%PDF-/)
     await examine(city, { name: 'incident-received' })
-    await open(city, '/incidents/conduct', `tr:has-text("区委办公室"):has([data-fault=late].bad) a[href="${path}"]`)
+    await open(city, '/reports/statistics#reporting', `tr:has-text("区委办公室"):has([data-fault=late].bad) a[href="${path}"]`)
     assert.equal(await city.locator(`.reporting-record a[href="${path}"]`).count(), 1)
     await examine(city, { name: 'lateness' })
     await city.click(`a[href="${path}"]`)

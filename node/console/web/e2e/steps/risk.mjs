@@ -50,7 +50,7 @@ export default async function ({ step, person, demo, open, call, until, examine,
 
     const analyst = await person('analyst', 'county')
     await until('the package has met the version', async () => (await call(analyst, 'GET', `/weaknesses?host=${host}`)).total)
-    await open(analyst, `/risk/assets?only=unregistered&q=${host}`, '.row:has-text("危急")')
+    await open(analyst, `/assets?view=risk&only=unregistered&q=${host}`, '.row:has-text("危急")')
     const entry = {
       name: '办事预约网站',
       type: '服务器',

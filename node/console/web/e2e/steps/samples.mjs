@@ -86,26 +86,6 @@ export default async function ({ step, visitor, open, call, until, shot, check, 
     )
   })
 
-  await step('each address of an earlier release leads to its content, and keeps its parameters', async () => {
-    const page = await visitor('main')
-    for (const [old, address, content] of [
-      ['/watch/threats?span=7d', '/situation?span=7d&view=manage', '.five .newest'],
-      ['/reports/management?scope=440100', '/reports/statistics?scope=440100', '.ranking tr:has-text("天河区")'],
-      ['/incidents/conduct?days=90', '/reports/statistics?days=90#reporting', '.reporting-record tbody tr'],
-      ['/admin/acceptance', '/admin/compliance#acceptance', '.acceptance tbody a'],
-      ['/risk/assets?scope=440106', '/assets?scope=440106&view=risk', '.row:has-text("危急")'],
-      ['/risk/assets?only=fallen', '/compromised?certainty=compromised', '.host-rows tbody tr'],
-    ]) {
-      await open(page, old, content)
-      assert.equal(page.url(), demo.origin() + address)
-      await shot(page, `old${old.replace(/\W+/g, '-')}`)
-      // What was a page of its own must be on the screen, not somewhere below it.
-      const { y } = await page.locator(content).first().boundingBox()
-      if (address.includes('#')) assert.ok(y < page.viewportSize().height, `${old} shows its content at ${y} px`)
-    }
-    await clear()
-  })
-
   await step("the home page leads to the demo's intrusion", async () => {
     const page = await visitor('duty')
     await open(page, '/situation', '.needs [data-kind=host]')

@@ -10,7 +10,7 @@ export default async function ({ step, person, open, call, until, demo }) {
     assert.deepEqual(sums, [total, total, total, total])
     for (const threat of ['malware', 'attack', 'data', 'violation'])
       await until(`figure and command line agree on ${threat}`, async () => {
-        await open(page, '/watch/threats', '.newest')
+        await open(page, '/situation?view=manage', '.newest')
         const listed = await demo.cli('province', 'triage', 'list', '--threat', threat, '--limit', '10000', '--json')
         return Number((await page.textContent(`.${threat} .figure`)).replace(',', '')) === listed.split(/"threat":/).length - 1
       })

@@ -77,20 +77,6 @@ test('each detail page has a link on a page of the menu', () => {
   expect(listMenuPages().flatMap(listDetails)).toEqual(expect.arrayContaining(details))
 })
 
-test.each([
-  ['/watch/threats?span=1h', '/situation?span=1h&view=manage'],
-  ['/reports/management?period=2026-03', '/reports/statistics?period=2026-03'],
-  ['/incidents/conduct?days=90', '/reports/statistics?days=90#reporting'],
-  ['/search/dashboards?id=http&span=7d', '/search/hunts?span=7d&dashboard=http'],
-  ['/search/dashboards', '/search/hunts'],
-  ['/admin/acceptance', '/admin/compliance#acceptance'],
-  ['/risk/assets?only=exposed', '/assets?only=exposed&view=risk'],
-  ['/risk/assets?only=fallen', '/compromised?certainty=compromised'],
-])('the old address %s leads to %s', async (old, present) => {
-  await router.push(old)
-  expect(router.currentRoute.value.fullPath).toBe(present)
-})
-
 test('each module says what it is for, and has a page of the manual in both languages', () => {
   const manual = Object.keys(import.meta.glob('../../../../../docs/{zh,en}/*.md')).map((path) => path.split('docs/')[1])
   for (const module of optionalModules) {
