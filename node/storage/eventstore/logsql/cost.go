@@ -72,10 +72,10 @@ func precedesRegexp(tokens []token) bool {
 	return followsCondition || tokens[last].is("(") && tokens[last-1].is("re", "replace_regexp")
 }
 
-// omitCostlyRegexps returns plain LogsQL with a short text in place of each costly, valid regular expression of a filter.
-// That is as good for checking the syntax and for finding the time range, which a search does several times.
-func omitCostlyRegexps(text string) string {
-	const minCost = 50
+// omitRegexps returns plain LogsQL with a short text in place of each valid regular expression of a filter. That is as
+// good for checking the syntax and for finding the time range, which a search does several times, and a long search has
+// thousands of expressions. text must have passed checkRegexpCost.
+func omitRegexps(text string) string {
 	if !strings.Contains(text, "~") && !strings.Contains(text, "re(") {
 		return text
 	}
@@ -83,7 +83,10 @@ func omitCostlyRegexps(text string) string {
 	tokens := tokenize(text)
 	for i, t := range tokens {
 		isInFilter := i > 0 && tokens[i-1].is("~", "!~") || i > 1 && tokens[i-2].is("re") && tokens[i-1].is("(")
-		if isInFilter && t.isQuoted() && t.isValidString() && measureRegexp(t.value()).instructions >= minCost {
+		if !isInFilter || !t.isQuoted() || !t.isValidString() {
+			continue
+		}
+		if _, err := syntax.Parse(t.value(), syntax.Perl); err == nil {
 			out.replace(t.start, t.end, `"x"`)
 		}
 	}

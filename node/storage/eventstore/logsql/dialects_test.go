@@ -201,8 +201,8 @@ func TestExpensiveRegularExpressionsAreRefused(t *testing.T) {
 
 func TestACostlyRegularExpressionReachesTheEngineUnchanged(t *testing.T) {
 	const text = `a:~"\\S{200}" _time:5m`
-	if got, want := omitCostlyRegexps(text), `a:~"x" _time:5m`; got != want {
-		t.Errorf("omitCostlyRegexps(%s) = %s, want %s", text, got, want)
+	if got, want := omitRegexps(text), `a:~"x" _time:5m`; got != want {
+		t.Errorf("omitRegexps(%s) = %s, want %s", text, got, want)
 	}
 	if q, err := Parse(text, alertTime, nil); err != nil || q.Text != text || q.From <= 0 {
 		t.Errorf("Parse(%s) = %+v, %v, want the same text and its time range", text, q, err)

@@ -67,7 +67,7 @@ func Parse(text string, now time.Time, encryptedTerms Sealed) (*Query, error) {
 		slices.ContainsFunc(rw.tokens, func(t token) bool {
 			return t.is("|", "options", "eq_field", "le_field", "lt_field")
 		})
-	checked := omitCostlyRegexps(q.Text)
+	checked := omitRegexps(q.Text)
 	parsed, err := logstorage.ParseQueryAtTimestamp(checked, now.UnixNano())
 	if err != nil && checked != q.Text { // the error must quote the real text
 		parsed, err = logstorage.ParseQueryAtTimestamp(q.Text, now.UnixNano())
