@@ -56,9 +56,8 @@ type session struct {
 	peerIsParent bool               // the peer is the parent
 	ackedHead    []byte             // digest of the last acknowledged position in the peer's log
 	topology     *topology.Document // the session ends when the topology changes
-	// routingScope encodes the settings that decide which acts are sent and trusted: the routes of the child in the
-	// topology, and the sites that are exempt from signing. A log position is valid only for one scope; see
-	// togglePositionMask.
+	// routingScope encodes the child's routes in the topology, which decide which acts are sent and trusted. A log
+	// position is valid only for one scope; see togglePositionMask.
 	routingScope []byte
 
 	warned bool // an untrusted act has been logged
@@ -77,7 +76,7 @@ func (l *Log) session(conn *wire.Conn, peer identity.Site) *session {
 	if s.peerIsParent {
 		child = l.Site
 	}
-	s.routingScope = append(s.topology.Scope(child), l.Signatures.Exceptions()...)
+	s.routingScope = s.topology.Scope(child)
 	return s
 }
 

@@ -72,10 +72,6 @@ func (s *session) sign(ctx context.Context, list []*wire.StoredAct) ([][]byte, e
 	for i, a := range list {
 		a.Act.Proof = items[i].Proof
 	}
-	// Once the parent gets signed acts, stop accepting unsigned acts that it sends back in this site's name.
-	if err == nil && s.peerIsParent && len(list) > 0 {
-		err = s.Signatures.RequireOwn(ctx, s.attestKind(), s.peer)
-	}
 	return chains, err
 }
 

@@ -20,13 +20,13 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-type memory map[string]Record
+type memory map[string][]byte
 
-func (m memory) Get(id string) (Record, bool, error) { r, ok := m[id]; return r, ok, nil }
+func (m memory) Get(id string) ([]byte, bool, error) { r, ok := m[id]; return r, ok, nil }
 func (memory) Sync(context.Context)                  {}
 
 func (m memory) Put(_ context.Context, id, _ string, data []byte) error {
-	m[id] = Record{data, time.Now()}
+	m[id] = data
 	return nil
 }
 
@@ -41,9 +41,8 @@ func (m memory) Count(prefix string) (n int, _ error) {
 
 type site struct {
 	*Service
-	key               *gmcrypto.PrivateKey
-	chain             []*identity.Certificate
-	upgraded, standby bool
+	key   *gmcrypto.PrivateKey
+	chain []*identity.Certificate
 }
 
 func (s *site) Sign(l gmcrypto.Label, msg []byte) ([]byte, error) { return s.key.Sign(l, msg) }
@@ -56,10 +55,9 @@ func (s *site) Chain() (list [][]byte) {
 }
 
 func newSite(code identity.Site, parent *site) *site {
-	s := &site{key: must(gmcrypto.GenerateKey()), upgraded: true}
+	s := &site{key: must(gmcrypto.GenerateKey())}
 	s.Service = New(Config{
 		Site: code, Signer: s, Store: memory{}, Logger: slog.New(slog.DiscardHandler),
-		Upgraded: func() bool { return s.upgraded }, Standby: func(_, _ identity.Site) bool { return s.standby },
 	})
 	s.certify(parent)
 	return s
@@ -118,19 +116,6 @@ func TestWhatARelayCanDo(t *testing.T) {
 		"cut the proof":           {change: func(it *Item) { it.Proof = it.Proof[:len(it.Proof)-1] }, want: "refused"},
 		"name an unknown key":     {change: func(it *Item) { it.Proof[1]++ }, want: "refused"},
 		"strip":                   {change: strip, want: "refused"},
-		"an old node at the city": {func(_, city, _ *site) { city.upgraded = false }, strip, "unsigned"},
-		"an old node at home":     {func(_, _, county *site) { county.upgraded = false }, strip, "unsigned"},
-		"a listed downgrade": {
-			func(p, _, _ *site) { p.cfg.AcceptUnsigned = []string{"440100"} }, strip, "unsigned",
-		},
-		"alter though listed": {
-			func(p, _, _ *site) { p.cfg.AcceptUnsigned = []string{"440100"} },
-			func(it *Item) { it.Digest[0]++ },
-			"refused",
-		},
-		"an idle backup parent": {
-			func(p, city, _ *site) { p.standby, city.upgraded = true, false }, strip, "refused",
-		},
 		"certificates have ended": {func(_, _, _ *site) { <-time.After(60 * day) }, nil, "signed"},
 	} {
 		synctest.Test(t, func(t *testing.T) {
@@ -140,13 +125,12 @@ func TestWhatARelayCanDo(t *testing.T) {
 			if c.arrange != nil {
 				c.arrange(province, city, county)
 			}
-			city.pass(province, county.pass(city, county.items(1), nil), nil)
 			for i, it := range city.pass(province, county.pass(city, county.items(37), nil), c.change) {
 				if got := outcome(it); i == 0 && got != c.want || i > 0 && got != "signed" {
 					t.Errorf("%s: item %d is %s", name, i, got)
 				}
 			}
-			if refusal, _ := province.Status(); (refusal != "") != (c.want == "refused") {
+			if refusal := province.LastRefusal(); (refusal != "") != (c.want == "refused") {
 				t.Errorf("%s: the status is %q", name, refusal)
 			}
 		})
@@ -168,6 +152,35 @@ func TestProofsSurviveALateJoinAndANewKey(t *testing.T) {
 	}
 }
 
+func TestANeighbourMustSignItsOwnItems(t *testing.T) {
+	city := newSite("440100", nil)
+	county := newSite("440106", city)
+	got := outcome(county.pass(city, county.items(1), func(it *Item) { it.Proof = nil })[0])
+	if got != "refused" || city.Refused() != 1 || city.Unsigned() != 1 {
+		t.Errorf("the item is %s, with %d refused and %d unsigned, want it refused and counted", got, city.Refused(), city.Unsigned())
+	}
+}
+
+func TestProofsUnderAFormerRootWaitForThatRoot(t *testing.T) {
+	for delay, want := range map[time.Duration]string{0: "signed", rootWait / 2: "signed", 2 * rootWait: "refused"} {
+		synctest.Test(t, func(t *testing.T) {
+			province, city := newSite("440000", nil), newSite("440100", nil)
+			county := newSite("440106", city)
+			held := county.pass(city, county.items(1), nil)
+			former := []identity.Former{{Site: "440100", Roots: city.chain, Until: time.Now()}}
+			city.key = must(gmcrypto.GenerateKey())
+			city.certify(province)
+			city.cfg.Trust = identity.NewTrust(province.chain...)
+			city.cfg.Trust.SetFormer(former)
+			clear(city.verified)
+			defer time.AfterFunc(delay, func() { province.cfg.Trust.SetFormer(former) }).Stop()
+			if got := outcome(city.pass(province, held, nil)[0]); got != want {
+				t.Errorf("with the former root after %v, the item is %s, want %s", delay, got, want)
+			}
+		})
+	}
+}
+
 func FuzzReceive(f *testing.F) {
 	city := newSite("440100", nil)
 	county := newSite("440106", city)
@@ -175,11 +188,14 @@ func FuzzReceive(f *testing.F) {
 	chains := must(county.Send(f.Context(), Acts, items))
 	f.Add(items[0].Proof, chains[0])
 	f.Fuzz(func(t *testing.T, proof, chain []byte) {
-		forged := []Item{{Origin: "440106", Proof: proof}}
-		if err := city.Receive(t.Context(), Acts, "440106", [][]byte{chain},
-			forged); err != nil || outcome(forged[0]) == "signed" {
-			t.Errorf("what was never signed is %s: %v", outcome(forged[0]), err)
-		}
+		// The bubble skips the wait for an unknown root.
+		synctest.Test(t, func(t *testing.T) {
+			forged := []Item{{Origin: "440106", Proof: proof}}
+			err := city.Receive(t.Context(), Acts, "440106", [][]byte{chain}, forged)
+			if err != nil || outcome(forged[0]) == "signed" {
+				t.Errorf("what was never signed is %s: %v", outcome(forged[0]), err)
+			}
+		})
 	})
 }
 

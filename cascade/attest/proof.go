@@ -23,7 +23,8 @@ const (
 	// A step of a Merkle path holds the sibling's side (0 for left, 1 for right) and its hash.
 	pathStepBytes = 1 + 32
 
-	flagAllNodesUpgraded = 1 // every node between the item's origin and here signs items and forwards proofs
+	// flagRequireProofs makes a receiver of release 0.7.0 refuse the origin's unsigned items from then on.
+	flagRequireProofs = 1
 )
 
 type keyID [keyBytes]byte

@@ -19,7 +19,6 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 	}
 	var own []*Item
 	keys := map[string]*key{}
-	upgraded := s.cfg.Upgraded() // all nodes of this site run a release that signs items and forwards proofs
 	synced := false
 	for i := range items {
 		it := &items[i]
@@ -49,29 +48,19 @@ func (s *Service) Send(ctx context.Context, kind Kind, items []Item) (chains [][
 			}
 		}
 		if k != nil {
-			it.Proof = p.encodeForwarded(upgraded)
+			it.Proof = p.bytes()
 		}
 	}
 	if len(own) == 0 {
 		return chains, nil
 	}
-	chain, err := s.sign(kind, own, upgraded)
+	chain, err := s.sign(kind, own)
 	return append(chains, chain), err
-}
-
-// encodeForwarded encodes the proof for storing and forwarding. flagAllNodesUpgraded tells a receiver that every site
-// on the item's path signs items and forwards proofs, so that it may refuse unsigned items on that path. The flag is
-// therefore cleared unless all nodes of this site do so (see Config.Upgraded).
-func (p proof) encodeForwarded(upgraded bool) []byte {
-	if !upgraded {
-		p.flags &^= flagAllNodesUpgraded
-	}
-	return p.bytes()
 }
 
 // sign sets the proofs of the site's own items, with one signature over the Merkle root of each batch. It returns the
 // site's encoded certificate chain.
-func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) {
+func (s *Service) sign(kind Kind, items []*Item) ([]byte, error) {
 	encoded := encodeChain(s.cfg.Signer.Chain())
 	k := s.verifyChain(encoded) // the key that the chain certifies, or nil
 	if k == nil {
@@ -86,8 +75,8 @@ func (s *Service) sign(kind Kind, items []*Item, upgraded bool) ([]byte, error) 
 			return nil, fmt.Errorf("sign %s: %w", kind, err)
 		}
 		for i, it := range batch {
-			p := proof{flags: flagAllNodesUpgraded, key: idOf(k.Key), signature: signature, path: paths[i]}
-			it.Proof = p.encodeForwarded(upgraded)
+			p := proof{flags: flagRequireProofs, key: idOf(k.Key), signature: signature, path: paths[i]}
+			it.Proof = p.bytes()
 		}
 	}
 	if !bytes.Equal(encoded, encodeChain(s.cfg.Signer.Chain())) {

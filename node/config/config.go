@@ -29,7 +29,6 @@ type Config struct {
 	Folders        Folders   // links that are made of files
 	Adopt          bool      // the top site may move other sites under this one, or make it their backup parent
 	DirectRoutes   bool      // a province authorises the direct route of each county
-	AcceptUnsigned []string  // sites whose unsigned data is accepted, after a downgrade to a release that does not sign
 	PassphraseFile string    // file whose first line decrypts this node's private key; "" = key is not encrypted
 	Capture        []Capture // capture.sources: where frames come from
 
@@ -290,7 +289,6 @@ func Default() *Config {
 		Vars:               map[string]string{},
 		Adopt:              true,
 		DirectRoutes:       true,
-		AcceptUnsigned:     []string{},
 		ChecksumValidation: true,
 		Mirror: Mirror{
 			ChecksumAuto: true, // checksum_validation is "auto"

@@ -122,6 +122,20 @@ func TestDefaultsInTheExampleAreTheDefaults(t *testing.T) {
 	}
 }
 
+func TestAFileWithAKeyThatHasGoneStillLoads(t *testing.T) {
+	path := filepath.Join(t.TempDir(), FileName)
+	if err := os.WriteFile(path, []byte(minimal+"accept_unsigned:\n  - \"440106\"\n"), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	overrides := Overrides{
+		Environ: []string{"FENGSUI_ACCEPT_UNSIGNED=440106"},
+		Flags:   map[string]string{"accept_unsigned": "440106"},
+	}
+	if c, err := Load(path, overrides, transports.All()); err != nil || c.Site != "440106" {
+		t.Errorf("Load = %+v, %v, want the other settings", c, err)
+	}
+}
+
 func TestProblemsOfOneKey(t *testing.T) {
 	f := func(text, want string) {
 		t.Helper()
@@ -137,7 +151,7 @@ func TestProblemsOfOneKey(t *testing.T) {
 	f(minimal+"log:\n  levle: info\n", `f.yaml:6:3: log.levle: unknown key; did you mean level?`)
 	f(minimal+"sources: []\n",
 		`f.yaml:5:1: sources: unknown key; remove it; keys here are capture, zones, inputs, share, `+
-			`site, name, node, data, listen, advertise, parent, probe, adopt, direct_routes, accept_unsigned, `+
+			`site, name, node, data, listen, advertise, parent, probe, adopt, direct_routes, `+
 			`passphrase_file, listen_tcp, link_proxy, link_proxy_credentials_file, `+
 			`folders, zones_file, packs, sigma_values_file, places_file, assets_file, plan, `+
 			`masking_file, files, assets, vulnerabilities, websites, evidence, governor, history, backup, upgrade, store, `+

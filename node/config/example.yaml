@@ -67,7 +67,7 @@ adopt: true
 # At a province: whether each county may send urgent data here while its city is down.
 direct_routes: true
 
-# Sites that were downgraded to a release that does not sign: unsigned data is accepted from them and through them.
+# Has no effect: unsigned data of other sites is always refused. A file that has this key still starts its node.
 accept_unsigned: []
 
 # File whose first line is the passphrase of this node's private key (mode 0600). Leave out for an unencrypted key file.

@@ -100,14 +100,6 @@ func nodeKeys() []key[Config] {
 			field: func(c *Config) any { return &c.DirectRoutes },
 		},
 		{
-			// Unsigned data is accepted from these sites, because they were downgraded to a release that does not sign
-			// its data.
-			path:  "accept_unsigned",
-			doc:   "sites that went back to a release that does not sign",
-			field: func(c *Config) any { return &c.AcceptUnsigned },
-			check: checkSite,
-		},
-		{
 			path:       "passphrase_file",
 			doc:        "file with the passphrase of this node's private key",
 			field:      func(c *Config) any { return &c.PassphraseFile },

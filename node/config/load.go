@@ -22,6 +22,9 @@ import (
 // inputs. yamltext rejects input that would make the parser slow, regardless of size.
 const fileBytesMax = 256 << 10
 
+// removedKey may stand in a stored file or unit, which the node has no right to rewrite. It is skipped.
+const removedKey = "accept_unsigned"
+
 // Overrides are the settings that come from outside the file.
 type Overrides struct {
 	Environ []string          // as os.Environ returns it; only FENGSUI_* is looked at
@@ -217,6 +220,9 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 		// at the top level, as generated configuration files do. The nested setting takes precedence, so skip the
 		// dotted key if the nested one has already been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
+			continue
+		}
+		if path == removedKey {
 			continue
 		}
 		// The next four settings are lists, each with a reader of its own.

@@ -31,7 +31,7 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 	}
 	for _, kv := range o.Environ {
 		name, text, _ := strings.Cut(kv, "=")
-		if !strings.HasPrefix(name, envPrefix) || isNonSettingEnv(name) {
+		if !strings.HasPrefix(name, envPrefix) || isNonSettingEnv(name) || name == envName(removedKey) {
 			continue
 		}
 		i := slices.Index(names, name)
@@ -52,6 +52,9 @@ func applyOverrides(c *Config, o Overrides) []Problem {
 	slices.Sort(paths)
 	for _, path := range paths {
 		i := slices.IndexFunc(fields, func(k key[Config]) bool { return k.path == path })
+		if path == removedKey {
+			continue
+		}
 		if i < 0 {
 			out = append(out, Problem{
 				File: "flags",

@@ -154,6 +154,23 @@ func TestJoinALoneCountyKeepsEverything(t *testing.T) {
 	})
 }
 
+func TestJoinACityBringsWhatItsCountySignedUnderAFormerRoot(t *testing.T) {
+	bubble(t, func(s *sim) {
+		province, city := s.add("440000", "n1", ""), s.joinLone("440100")
+		county := city.child("440106")
+		incident := county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"})
+		sure(0, county.signedObserve("score", "61"))
+		city.awaitCase(incident)
+		s.until("the observation", func() error { return city.signedHas("440106", map[string]string{"score": "61"}) })
+		county.off()
+		sure(city.node.tree.RenewRoot(s.t.Context())) // the county's key was certified by the key before this one
+		s.pass(2 * time.Second)
+		city.joinParent(province)
+		province.awaitCase(incident)
+		s.until("the observation above", func() error { return province.signedHolds("440106", map[string]string{"score": "61"}) })
+	})
+}
+
 func TestJoinACityOfThreeNodesWithACounty(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t

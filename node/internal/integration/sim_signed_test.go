@@ -43,7 +43,7 @@ func (n *simNode) signedObserve(key, value string) error {
 // signedHolds checks that n holds exactly these observations of origin, and has refused nothing for its signature since
 // it started.
 func (n *simNode) signedHolds(origin string, want map[string]string) error {
-	if refusal, _ := n.node.tree.Signatures.Status(); refusal != "" {
+	if refusal := n.node.tree.Signatures.LastRefusal(); refusal != "" {
 		return fmt.Errorf("%s/%s: %s", n.cfg.Site, n.cfg.Node, refusal)
 	}
 	return n.signedHas(origin, want)
@@ -63,13 +63,18 @@ func (n *simNode) signedHas(origin string, want map[string]string) error {
 
 // signedReplayAct has n fetch a signed act of the county from its parent, and send it back changed.
 func (n *simNode) signedReplayAct(kind link.Kind, change func(*wire.Act)) {
+	n.signedReplayTopic(kind, func(string) bool { return true }, change)
+}
+
+// signedReplayTopic is like signedReplayAct, for an act whose topic is wanted.
+func (n *simNode) signedReplayTopic(kind link.Kind, isWanted func(topic string) bool, change func(*wire.Act)) {
 	conn := wire.NewConn(sure(n.node.tree.Up.Open(n.s.t.Context(), kind)))
 	err := conn.Write(&wire.ActsFrame{Body: &wire.ActsFrame_Hello{Hello: &wire.ActsHello{Version: wire.Version}}})
 	var f wire.ActsFrame
 	for err == nil && len(f.GetPage().GetActs()) == 0 {
 		err = conn.ReadWithin(time.Minute, &f)
 		if page := f.GetPage(); page != nil {
-			page.Acts = slices.DeleteFunc(page.Acts, func(a *wire.Act) bool { return a.GetOrigin() != "440106" })
+			page.Acts = slices.DeleteFunc(page.Acts, func(a *wire.Act) bool { return a.GetOrigin() != "440106" || !isWanted(a.GetTopic()) })
 		}
 	}
 	if err != nil || len(f.GetPage().Acts[0].Proof) == 0 {
@@ -81,25 +86,65 @@ func (n *simNode) signedReplayAct(kind link.Kind, change func(*wire.Act)) {
 	sure(0, errors.Join(err, conn.Close()))
 }
 
-// signedForgeObservation has n send its parent an observation in the county's name, with a proof or as an earlier
-// release would.
-func (n *simNode) signedForgeObservation(proof []byte, wait time.Duration) {
+// signedForgeObservation has n send its parent an observation in the county's name, with a proof or without one.
+func (n *simNode) signedForgeObservation(proof []byte) {
 	order, place, packed, at := binary.BigEndian, "simulated\x00440106\x00score", s2.Encode(nil, []byte(`"forged"`)),
 		uint64(time.Now().UnixNano())
 	b := order.AppendUint64(order.AppendUint64(nil, 0), 0)
-	if proof != nil {
-		b = order.AppendUint16(order.AppendUint64(b, math.MaxUint64), 0)
-	}
+	b = order.AppendUint16(order.AppendUint64(b, math.MaxUint64), 0)
 	b = append(order.AppendUint64(order.AppendUint16(order.AppendUint64(b, 1), 1), at), 1)
 	b = append(append(order.AppendUint32(order.AppendUint32(b, uint32(len(place))), uint32(len(packed))), place...),
 		packed...)
+	b = append(b, 0, 0, byte(len(proof)))
 	if proof != nil {
-		b = append(order.AppendUint64(append(b, 0, 0, byte(len(proof))), at), proof...)
+		b = append(order.AppendUint64(b, at), proof...)
 	}
 	conn := sure(n.node.tree.Up.Open(n.s.t.Context(), link.KindObservations))
 	sure(conn.Write(b))
-	n.s.pass(wait)
+	n.s.pass(time.Second)
 	sure(0, conn.Close())
+}
+
+func TestSignedNothingUnsignedIsAcceptedInTheFirstMinute(t *testing.T) {
+	bubble(t, func(s *sim) {
+		founded := time.Now()
+		province := s.add("440000", "n1", "")
+		city := province.child("440100")
+		county := city.child("440106")
+		county.ready()
+		county.wantOutput("enforce method", "machine")
+		county.wantOutput("response block", "203.0.113.9 --reason notice", "203.0.113.9")
+		province.awaitOutput("enforce list", "--site 440106", "203.0.113.9")
+		province.awaitCase(county.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "web shell"}))
+
+		isOrder := func(topic string) bool { return strings.HasSuffix(topic, "order") }
+		isCaseEvent := func(topic string) bool { return strings.HasSuffix(topic, "case") }
+		// An act that the province holds already would be passed over, so the relay also changes it.
+		strip := func(a *wire.Act) { a.Body, a.Proof = append(a.Body, ' '), nil }
+		signatures := province.node.tree.Signatures
+		for i, c := range []struct {
+			name  string
+			forge func()
+		}{
+			{"an order", func() { city.signedReplayTopic(link.KindCases, isOrder, strip) }},
+			{"an observation", func() { city.signedForgeObservation(nil) }},
+			{"a case event", func() { city.signedReplayTopic(link.KindCases, isCaseEvent, strip) }},
+		} {
+			c.forge()
+			refusal := signatures.LastRefusal()
+			if want := uint64(i + 1); signatures.Refused() != want || signatures.Unsigned() != want ||
+				!strings.Contains(refusal, "of 440106 from 440100 was refused: it is unsigned") {
+				t.Errorf("after %s: %d refused, %d unsigned, %q, want %d of each", c.name, signatures.Refused(),
+					signatures.Unsigned(), refusal, want)
+			}
+		}
+		if err := province.signedHas("440106", map[string]string{}); err != nil {
+			t.Error(err)
+		}
+		if age := time.Since(founded); age > time.Minute {
+			t.Errorf("the tree is %v old, want at most a minute", age)
+		}
+	})
 }
 
 // TestSignedALyingRelayIsCaught has a city lie about each kind of data. Altered records are caught in
@@ -107,9 +152,6 @@ func (n *simNode) signedForgeObservation(proof []byte, wait time.Duration) {
 func TestSignedALyingRelayIsCaught(t *testing.T) {
 	bubble(t, func(s *sim) {
 		d, ctx := newDelta(s), s.t.Context()
-		for _, n := range s.nodes {
-			n.node.tree.SignsEarly.Store(true)
-		}
 		d.delivers(d.province)
 		ids, _ := d.county.courses()
 		d.notes(d.county, ids["1"], triage.Note)
@@ -138,24 +180,12 @@ func TestSignedALyingRelayIsCaught(t *testing.T) {
 			lie        func()
 		}{
 			{"an altered act", "changed on the way", func() { d.home.signedReplayAct(link.KindActs, alter) }},
-			{"a stripped act", "though that site signs", func() { d.home.signedReplayAct(link.KindActs, strip) }},
+			{"a stripped act", "it is unsigned", func() { d.home.signedReplayAct(link.KindActs, strip) }},
 			{"an altered case event", "changed on the way", func() { d.home.signedReplayAct(link.KindCases, alter) }},
-			{
-				"a stripped case event",
-				"though that site signs",
-				func() { d.home.signedReplayAct(link.KindCases, strip) },
-			},
-			{
-				"an altered observation",
-				"changed on the way",
-				func() { d.home.signedForgeObservation(genuine, time.Second) },
-			},
-			{
-				"a stripped observation",
-				"though that site signs",
-				func() { d.home.signedForgeObservation(nil, time.Second) },
-			},
-			{"an idle backup parent", "not in use", func() { d.other.signedForgeObservation(nil, 17*time.Second) }},
+			{"a stripped case event", "it is unsigned", func() { d.home.signedReplayAct(link.KindCases, strip) }},
+			{"an altered observation", "changed on the way", func() { d.home.signedForgeObservation(genuine) }},
+			{"a stripped observation", "it is unsigned", func() { d.home.signedForgeObservation(nil) }},
+			{"an idle backup parent", "it is unsigned", func() { d.other.signedForgeObservation(nil) }},
 		} {
 			before := signatures.Refused()
 			c.lie()

@@ -148,7 +148,6 @@ func (f *formerRoots) uplink(
 	for ctx.Err() == nil {
 		changed := f.collection.Watch()
 		if err := f.exchange(ctx, parent, open); err != nil {
-			// This is expected if the parent runs an earlier release.
 			f.tree.Log.Debug("the former roots were not exchanged with the parent", "error", err)
 			retry.Wait(ctx)
 			continue

@@ -60,9 +60,6 @@ type Tree struct {
 	LastingLog *acts.Log
 
 	Signatures *attest.Service
-	// SignsEarly is for tests. It lets other sites require this node's signatures at once. Normally they wait until the
-	// node has run for signingDelay, so that it can still be downgraded to a release that does not sign.
-	SignsEarly atomic.Bool
 
 	Hooks Hooks
 

@@ -2,15 +2,12 @@ package tree
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strconv"
-	"strings"
 	"sync"
 
 	"fengsui/cascade/wire"
-	"fengsui/gmcrypto"
 	"fengsui/node/config"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/sitehealth"
@@ -26,17 +23,11 @@ func listSharedSettings(c *config.Config) []*wire.NodeSetting {
 		}
 		return "set"
 	}
-	unsigned := ""
-	if len(c.AcceptUnsigned) > 0 {
-		digest := gmcrypto.SM3([]byte(strings.Join(slices.Sorted(slices.Values(c.AcceptUnsigned)), " ")))
-		unsigned = fmt.Sprintf("#%x", digest[:4]) // the list may be too long for a report
-	}
 	settings := []*wire.NodeSetting{
 		{Key: "folders.to_parent", Value: presenceOf(c.Folders.ToParent)},
 		{Key: "folders.from_parent", Value: presenceOf(c.Folders.FromParent)},
 		{Key: "folders.from_children", Value: presenceOf(c.Folders.FromChildren)},
 		{Key: "adopt", Value: strconv.FormatBool(c.Adopt)},
-		{Key: "accept_unsigned", Value: unsigned},
 	}
 	if c.Folders.ToParent != "" || c.Folders.FromChildren != "" {
 		settings = append(settings, &wire.NodeSetting{Key: "folders.silence", Value: c.Folders.Silence.String()})

@@ -425,7 +425,7 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 		meta := t.mesh.AddLevel(gossiped)
 		meta.Cut = disconnectedSince
 		meta.Role = t.Hooks.Role() // "voter" if the node has a source of packets or logs, and "idle" otherwise
-		meta.Signs = t.isSigning()
+		meta.Signs = true
 		if meta != gossiped {
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
 				t.Log.Debug("the uplink status has not reached the other nodes yet", "error", err)

@@ -15,13 +15,9 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// signatureProbe is a special page number. Stores replicate their entries in numbered pages, and a sender offers
-// signatures by sending an empty page with this number.
-//
-// A receiver that does not support signatures echoes the number. Any other receiver replies with the number of the last
-// change that it has received with signatures. From then on, each page is followed by its proofs. A proof is the
-// signature of an entry's origin, the site that wrote the entry.
-const signatureProbe = math.MaxUint64
+// openingPage is the number of the empty page that opens a session. It announces that each page is followed by its
+// proofs. A proof is the signature of an entry's origin, the site that wrote the entry.
+const openingPage = math.MaxUint64
 
 // digest hashes the entry as its origin wrote it, which includes the time of the write, e.at. A site above replaces a
 // time that lies too far in the future with the time of arrival, and keeps the original in e.signedAt. The later of the

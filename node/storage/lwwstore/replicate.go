@@ -18,10 +18,10 @@ import (
 	"fengsui/gmcrypto/identity"
 )
 
-// A store numbers its changes. In a replication session, the sender first sends the ID of its database file. The
-// receiver replies with the number of the last change that it has from that file. Pages of changes follow. Once a page
-// is on disk, the receiver acknowledges it with the number of its last change (pageHeader.Last). All numbers are
-// big-endian.
+// A store numbers its changes. In a replication session, the sender first sends the ID of its database file, which the
+// receiver answers with any number, and then the opening page. The receiver replies with the number of the last change
+// that it has from that file. Pages of changes follow, each with its proofs. Once a page is on disk, the receiver
+// acknowledges it with the number of its last change (pageHeader.Last). All numbers are big-endian.
 type (
 	pageHeader struct {
 		Last    uint64
@@ -139,19 +139,12 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 	if _, err := conn.Write(s.file.Load().id[:]); err != nil {
 		return err
 	}
-	// The peer's first reply is the number of the last change that it has from this file.
-	sentUpTo := <-acks
-	// Offer to send signatures, with an empty page that has the special number signatureProbe. A peer that does not
-	// support them acknowledges that number as usual. Any other peer replies with the number of the last change that it
-	// has received with signatures.
-	if _, err := conn.Write(encodePage(nil, signatureProbe)); err != nil {
+	<-acks // the peer's first reply is only a greeting
+	if _, err := conn.Write(encodePage(nil, openingPage)); err != nil {
 		return err
 	}
-	ack := <-acks
-	signed := ack != signatureProbe
-	if signed {
-		sentUpTo = ack
-	}
+	// This is the number of the last change that the peer has from this file.
+	sentUpTo := <-acks
 	for ctx.Err() == nil {
 		// This channel is closed at the next change. Load it before reading the changes, so that no change is missed.
 		changed := *s.changed.Load()
@@ -161,16 +154,13 @@ func (s *Store) push(ctx context.Context, conn net.Conn, upward bool) error {
 			return err
 		case len(entries) > 0:
 			var chains [][]byte
-			if signed && upward { // nodes of this site have its keys and need no signatures from it
+			if upward { // nodes of this site have its keys and need no signatures from it
 				chains, err = s.sign(ctx, entries)
 				if err != nil {
 					return err
 				}
 			}
-			page := encodePage(entries, last)
-			if signed {
-				page = appendProofs(page, chains, entries)
-			}
+			page := appendProofs(encodePage(entries, last), chains, entries)
 			if _, err := conn.Write(page); err != nil {
 				return err
 			}
@@ -194,21 +184,15 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	defer wire.Bind(ctx, conn)()
 	in := bufio.NewReader(conn)
 	// The cursor records the number of the last change that was received from the peer's database file. It is stored
-	// under the name cursor.peer, so a different name starts again from the first change.
-	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node, isChildSite: peer.Site != s.cfg.Site}
-	if cursor.isChildSite {
-		// Exceptions returns the configured exemptions from signature checking, as text. It is part of the cursor's
-		// name, so a change to the exemptions resets the cursor. The child then sends the items that were refused
-		// again.
-		cursor.peer += s.Signatures.Exceptions()
-	}
+	// under the name cursor.peer, so a different name would start again from the first change.
+	cursor := peerCursor{peer: peer.Site.String() + "/" + peer.Node + " signed", isChildSite: peer.Site != s.cfg.Site}
 	_, err := io.ReadFull(in, cursor.fileID[:])
+	if err == nil {
+		err = readOpeningPage(conn, in)
+	}
 	if err == nil {
 		err = s.loadCursor(&cursor)
 	}
-	// signed is set once the sender has offered signatures. From then on, each page is followed by certificate chains
-	// and proofs, which are the signatures of the sites that wrote the entries.
-	signed := false
 	for err == nil {
 		// Send the position: first the one to resume from, and afterwards as the acknowledgement of each page.
 		if _, err = conn.Write(encodeUint64(cursor.changeNumber)); err != nil {
@@ -217,16 +201,8 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 		var entries []entry
 		var chains [][]byte
 		entries, cursor.changeNumber, err = readPage(in)
-		if err == nil && signed {
+		if err == nil {
 			chains, err = readProofs(in, entries)
-		} else if err == nil && len(entries) == 0 && cursor.changeNumber == signatureProbe {
-			// The sender offers signatures. Use a separate cursor for signed changes, so that items received unsigned
-			// are sent again.
-			signed = true
-			cursor.peer = cursor.peer + " signed"
-			cursor.changeNumber = 0
-			err = s.loadCursor(&cursor)
-			continue
 		}
 		entries = slices.DeleteFunc(entries, func(e entry) bool { return !s.acceptsFrom(peer.Site, e) })
 		// Only entries from a child site have their signatures checked.
@@ -240,6 +216,18 @@ func (s *Store) Serve(ctx context.Context, conn net.Conn, peer identity.Peer) er
 	// Either side closing the stream is a normal end.
 	if wire.Ended(err) {
 		return nil
+	}
+	return err
+}
+
+// readOpeningPage greets the sender, and reads the page with which it opens the session.
+func readOpeningPage(w io.Writer, r io.Reader) error {
+	if _, err := w.Write(encodeUint64(0)); err != nil {
+		return err
+	}
+	entries, number, err := readPage(r)
+	if err == nil && (len(entries) > 0 || number != openingPage) {
+		return errors.New("the peer sends observations without their signatures")
 	}
 	return err
 }
