@@ -54,7 +54,7 @@ type Store interface {
 // ErrFormerKey is returned by Config.Admit, with the peer, for a child that still signs with its previous key.
 var ErrFormerKey = errors.New("it is signed with a key that has been replaced")
 
-// Config configures a Ferry. All fields except Notes are required.
+// Config configures a Ferry. All fields except Notes and CheckRelease are required.
 type Config struct {
 	Site     identity.Site
 	Settings Settings
@@ -71,6 +71,8 @@ type Config struct {
 	SiteKey func(gmcrypto.Fingerprint) *gmcrypto.PrivateKey
 	// Admit verifies the certificate chain of a file, and authorizes its sender. It may return feed.ErrLater.
 	Admit func(chain []*identity.Certificate) (identity.Peer, error)
+	// CheckRelease returns an error if a neighbour's release is too old. Its notes are then taken, and its feeds wait.
+	CheckRelease func(identity.Site) error
 	// HasLeft reports whether a site is no longer a child that needs files.
 	HasLeft func(identity.Site) bool
 

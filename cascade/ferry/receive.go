@@ -273,6 +273,11 @@ func (r *runner) applyManifest(ctx context.Context, l *link, peer identity.Peer,
 	// The positions in a file that its sender has forgotten may have been used again.
 	isForgotten := m.Series != l.In.Series && l.In.noticeLoss(written) >= 0
 	errs := r.applyNotes(ctx, l, peer, m, written)
+	if r.CheckRelease != nil {
+		if err := r.CheckRelease(peer.Site); err != nil {
+			return fmt.Errorf("%w: %w", feed.ErrLater, err)
+		}
+	}
 	for _, p := range m.Parts {
 		source, localName := r.sourceOf(p.Feed)
 		var err error

@@ -80,9 +80,7 @@ func (s *Server) enrol(
 		return wire.Refuse(wire.CodeBusy, "too many enrolments under way: try again in a minute")
 	}
 	onVerified()
-	// An applicant that runs the first release of Fengsui is too old to deliver alerts to this site, and is turned away
-	// here.
-	if err := s.rejectFirstRelease(ctx, c, req, certRequest); err != nil {
+	if err := s.checkApplicantRelease(req, certRequest); err != nil {
 		return err
 	}
 	claimed, err := s.propose(ctx, KindClaim, cmd)

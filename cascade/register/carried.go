@@ -15,7 +15,7 @@ import (
 )
 
 // fileSessionPrefix begins the ID of a session whose heartbeats come in files. The ledger stores that ID with the link,
-// so every node can tell the carrier, and earlier releases need not know of it.
+// so every node can tell the carrier.
 const fileSessionPrefix = "by files"
 
 // IsByFiles reports whether a link is, or last was, made of files.

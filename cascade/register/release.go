@@ -2,76 +2,72 @@ package register
 
 import (
 	"context"
-	"fmt"
-	"strings"
-	"time"
 
 	"fengsui/cascade/wire"
+	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/ability"
 )
 
-// FirstRelease is the commit ID of the first release, the only one whose sites cannot exchange records with this
-// release.
-const FirstRelease = ability.FirstRelease
-
-// enrolVersion is the protocol version in this release's enrolment requests. It shows that the applicant is newer than
-// the first release. Earlier releases send 1, and accept any higher number.
+// enrolVersion is the protocol version of enrolment requests. Releases up to 0.2.0 send 1.
 const enrolVersion = 2
 
-// probeWait is how long an applicant that runs the first release is given to disconnect before its invite is used.
-const probeWait = 1500 * time.Millisecond
-
-// TooOld reports whether a site is known to run the first release.
-func TooOld(s *wire.SiteState) bool {
-	return ability.OfSite(ability.FromWire(s.GetLevel()), s.GetVersion()).Lacks(ability.DeliverRecords)
+// LevelOf returns the level of abilities that a site's report shows and, if the site is too old, its version.
+func LevelOf(s *wire.SiteState) (_ ability.Level, oldVersion string) {
+	versions := []string{s.GetVersion()}
+	for _, n := range s.GetNodes() {
+		versions = append(versions, n.GetVersion())
+	}
+	return ability.OfSite(ability.FromWire(s.GetLevel()), versions...)
 }
 
-// rejectFirstRelease ends the enrolment of an applicant that runs the first release, after sending it the reason.
-//
-// The first and second releases send identical requests, so a probe is needed to tell them apart. The probe is two
-// pending replies: a notice that ends in a question mark, and the same notice with a control character in place of that
-// mark. The first release prints the notice and disconnects on the control character, which cancels ctx. The second
-// release reads the character as a question mark, does not print the same text twice, and keeps waiting.
-func (s *Server) rejectFirstRelease(
-	ctx context.Context, c *wire.Conn, req *wire.EnrolRequest, applicant identity.Request,
-) error {
+// findOldVersion returns the version of the sender of a summary if that is too old, and otherwise "".
+func findOldVersion(summary *wire.Summary) string {
+	if len(summary.GetSites()) == 0 {
+		return ""
+	}
+	_, version := LevelOf(summary.Sites[0])
+	return version
+}
+
+// ReadOldVersion returns the version that a child has last reported if that is too old, and otherwise "".
+func ReadOldVersion(l *ledger.Handle, child identity.Site) (string, error) {
+	summary := &wire.Summary{Site: child.String()}
+	err := readSummary(l, summary)
+	return findOldVersion(summary), err
+}
+
+func (s *Server) refuseRelease(peer, version string) error {
+	return wire.Refuse(wire.CodeVersion, "%w", ability.Refuse(peer, version, s.cfg.Site.String(), s.cfg.Release))
+}
+
+// checkApplicantRelease refuses the applicants whose request shows that they are too old. The other old ones are
+// refused at their first heartbeat, or when they ask for a vote.
+func (s *Server) checkApplicantRelease(req *wire.EnrolRequest, applicant identity.Request) error {
 	if req.GetVersion() >= enrolVersion || s.cfg.Release == "" {
 		return nil
 	}
-	notice := wire.Clip(fmt.Sprintf("%s runs release %.64s (format 2). Release %s (format 1) is too old to deliver alerts to it and stops here: "+
-		"upgrade it, then run the same command again. Checking: is this program newer?", s.cfg.Site, s.cfg.Release,
-		FirstRelease))
-	withControlChar := strings.TrimSuffix(notice, "?") + "\x7f"
-	for _, text := range []string{notice, withControlChar} {
-		reply := &wire.EnrolReply{
-			Code:  wire.CodePending,
-			State: wire.EnrolPending,
-			Site:  string(s.cfg.Site),
-			Text:  text,
-		}
-		if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Enrol{Enrol: reply}}); err != nil {
-			return err
-		}
-	}
-	wait := time.NewTimer(probeWait)
-	defer wait.Stop()
-	select {
-	case <-wait.C:
-		return nil
-	case <-ctx.Done():
-		s.cfg.Logger.Warn("register: a newcomer left during the check of its release: if it runs "+FirstRelease+
-			", upgrade it", "site", applicant.Site, "node", applicant.Node)
-		return ctx.Err()
-	}
+	return s.refuseRelease(memberName(applicant.Site.String(), applicant.Node), ability.UnnamedOldRelease)
 }
 
-// markTooOld takes the summary of a child that runs the first release. It marks the child as too old, and also every
-// site below it that reports a version, because no later release can run below such a child.
-func markTooOld(s *wire.Summary) {
-	for _, site := range s.GetSites() {
-		if site.GetSite() == s.GetSite() || site.GetVersion() != "" {
-			site.Version = ability.TooOldVersion
-		}
+// checkChildRelease refuses a child whose summary shows that it is too old. It commits the summary first, which closes
+// the child's other streams, and shows its release and its backlog here. The link stays offline.
+func (se *session) checkChildRelease(ctx context.Context, summary *wire.Summary) error {
+	version := findOldVersion(summary)
+	if version == "" {
+		return nil
 	}
+	known, _ := ReadOldVersion(se.cfg.Ledger, se.peer.Site) // after an error the child counts as newly refused
+	if err := se.acceptSummary(summary); err != nil {
+		return err
+	}
+	ctx, cancel := context.WithTimeout(ctx, wire.HeartbeatEvery)
+	defer cancel()
+	if err := se.commitSummary(ctx); err != nil {
+		se.cfg.Logger.Warn("register: heartbeat not committed yet", "child", se.peer.Site, "err", err)
+	}
+	if known == "" && se.cfg.OnOldChild != nil {
+		se.cfg.OnOldChild()
+	}
+	return se.refuseRelease(se.peer.Site.String(), version)
 }

@@ -60,8 +60,11 @@ type ServerConfig struct {
 	// Levels returns the levels of this site and of those above it, for the children. Nil sends none.
 	Levels func() []*wire.SiteLevel
 
-	// Release is the version of this program, which is sent to an applicant that is too old. Empty disables the check.
+	// Release is the version of this program, which is sent to a peer that is too old. If it is empty, applicants of
+	// every release may enrol.
 	Release string
+	// OnOldChild is called when a child is first refused for its release. It may be nil.
+	OnOldChild func()
 
 	Tree  *topology.Lineage // holds the current topology document
 	Trust Trust             // verifies topology documents
@@ -169,9 +172,9 @@ func errWrongStream(want string) error {
 // proved that it holds an invite. Until then the peer is unauthenticated, and costs only a read of this replica.
 func (s *Server) ServeEnrol(ctx context.Context, conn net.Conn, peer identity.Peer, onVerified func()) error {
 	return s.serve(ctx, conn, peer, func(ctx context.Context, c *wire.Conn, up *wire.RegisterUp) error {
-		// Only the first release of this program sends heartbeats on the enrolment stream.
+		// Release 0.1.0 sends its heartbeats on this stream, and gets its refusal here.
 		if up.GetHeartbeat() != nil && peer.Role == identity.RoleNode {
-			return s.serveSession(ctx, c, peer, up.GetHeartbeat(), true /* the child's release is too old */)
+			return s.serveSession(ctx, c, peer, up.GetHeartbeat())
 		}
 		if up.GetEnrol() == nil {
 			return errWrongStream("enrolment")
@@ -186,7 +189,7 @@ func (s *Server) ServeHeartbeats(ctx context.Context, conn net.Conn, peer identi
 		if up.GetHeartbeat() == nil {
 			return errWrongStream("heartbeats")
 		}
-		return s.serveSession(ctx, c, peer, up.GetHeartbeat(), false /* the child's release is not too old */)
+		return s.serveSession(ctx, c, peer, up.GetHeartbeat())
 	})
 }
 

@@ -33,14 +33,12 @@ type session struct {
 	pending   *wire.Summary // received but not yet committed
 	committed *wire.Summary
 	linked    bool // this session has taken over the link from any earlier session
+	isRefused bool // the child's release is too old
 }
 
 // serveSession serves a heartbeat session. The session ends if the child is silent for wire.HeartbeatLost, the stream
-// breaks, or the child is revoked. The link is then marked offline, unless another session has taken it over. tooOld
-// means that the child runs an unsupported release, which is then recorded in its summaries.
-func (s *Server) serveSession(
-	ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat, tooOld bool,
-) error {
+// breaks, or the child is revoked or too old. The link is then marked offline, unless another session has taken it over.
+func (s *Server) serveSession(ctx context.Context, c *wire.Conn, peer identity.Peer, first *wire.Heartbeat) error {
 	if _, err := wire.CheckVersion(first.GetVersion()); err != nil {
 		return err
 	}
@@ -59,6 +57,9 @@ func (s *Server) serveSession(
 	s.trackSession(peer.Site, se.id, true /* open */)
 	defer func() {
 		s.trackSession(peer.Site, se.id, false /* open */)
+		if se.isRefused && !se.linked {
+			return
+		}
 		cleanupCtx, cancel := context.WithTimeout(context.WithoutCancel(ctx), wire.HeartbeatEvery)
 		defer cancel()
 		if err := se.commitLink(cleanupCtx, false /* online */); err != nil {
@@ -67,8 +68,9 @@ func (s *Server) serveSession(
 	}()
 	beat := first
 	for {
-		if tooOld {
-			markTooOld(beat.GetSummary())
+		if err := se.checkChildRelease(ctx, beat.GetSummary()); err != nil {
+			se.isRefused = true
+			return err
 		}
 		if err := se.handleHeartbeat(ctx, c, beat); err != nil {
 			return err
@@ -97,16 +99,8 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 		reply.Levels = se.cfg.Levels()
 	}
 	if s := h.GetSummary(); s != nil {
-		if identity.Site(s.Site) != se.peer.Site {
-			return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
-		}
-		if size := proto.Size(s); size > wire.SummaryBytesMax {
-			// Count the summary as a refused request. The previous summary stays in effect.
-			se.sessionEnds.CountRefused()
-			se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
-		} else {
-			se.pending = s
-			se.cacheSummary(se.peer.Site, s)
+		if err := se.acceptSummary(s); err != nil {
+			return err
 		}
 	}
 	if err := c.Write(&wire.RegisterDown{Body: &wire.RegisterDown_Heartbeat{Heartbeat: reply}}); err != nil {
@@ -136,6 +130,22 @@ func (se *session) handleHeartbeat(ctx context.Context, c *wire.Conn, h *wire.He
 	default:
 		return err
 	}
+}
+
+// acceptSummary keeps a summary for the next commit, unless it is too large.
+func (se *session) acceptSummary(s *wire.Summary) error {
+	if identity.Site(s.Site) != se.peer.Site {
+		return wire.Refuse(wire.CodeOutOfScope, "heartbeat.summary.site: %s, from %s", s.Site, se.peer.Site)
+	}
+	if size := proto.Size(s); size > wire.SummaryBytesMax {
+		// Count the summary as a refused request. The previous summary stays in effect.
+		se.sessionEnds.CountRefused()
+		se.cfg.Logger.Warn("register: a summary is too large and is left out", "child", se.peer.Site, "bytes", size)
+		return nil
+	}
+	se.pending = s
+	se.cacheSummary(se.peer.Site, s)
+	return nil
 }
 
 // commitLink records in the ledger that this session's link to the child is online or offline.

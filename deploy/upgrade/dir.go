@@ -48,8 +48,6 @@ type Trial struct {
 
 	// Coverage describes the data sources and detection rules that the previous program ran. It is nil if unknown.
 	Coverage *Coverage `json:"coverage,omitempty"`
-	// PreviousKeepsDecisions means that the previous program honours ledger.FlagKeepDecisions too.
-	PreviousKeepsDecisions bool `json:"previous_keeps_decisions,omitempty"`
 	// PreviousLevel is the previous program's level of abilities. Releases up to 0.6.0 leave it out.
 	PreviousLevel uint8 `json:"previous_level,omitempty"`
 }

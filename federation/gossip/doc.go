@@ -15,10 +15,10 @@
 //
 // # Metadata on the wire
 //
-//	version(1)=1, then for each of Addr, Version, Role, Cut: length(1) bytes; then Signs(1), KeepsDecisions(1), Level(1)
+//	version(1)=1, then for each of Addr, Version, Role, Cut: length(1) bytes; then 1(1), 1(1), Level(1)
 //
 // The numbers in parentheses are sizes in bytes, and the names are the fields of [Meta]. Cut is the time at which the
-// node lost its connection to the parent site. Signs means that other sites may rely on the node to sign its data.
+// node lost its connection to the parent site.
 //
 // The total is at most 512 bytes. The last three are left out while they are 0, and a reader ignores further ones.
 package gossip

@@ -276,7 +276,8 @@ func TestMetaCodec(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	for n := range len(b) {
+	const optionalBytes = 3 // a node without them is recognised as too old
+	for n := range len(b) - optionalBytes {
 		if _, err := gossip.ParseMeta(b[:n]); !errors.Is(err, gossip.ErrMetaMalformed) {
 			t.Errorf("%d of %d bytes: %v", n, len(b), err)
 		}
@@ -296,16 +297,10 @@ func TestMetaCodec(t *testing.T) {
 
 func TestTrailingBytesKeepTheirPlaces(t *testing.T) {
 	const emptyFields = "\x01\x00\x00\x00\x00"
-	for trailing, meta := range map[string]gossip.Meta{
-		"":             {},
-		"\x01":         {Signs: true},
-		"\x00\x01":     {KeepsDecisions: true},
-		"\x00\x00\x05": {Level: 5},
-		"\x01\x01\x07": {Signs: true, KeepsDecisions: true, Level: 7},
-	} {
-		if got, err := meta.Encode(); err != nil || string(got) != emptyFields+trailing {
-			t.Errorf("Encode(%+v) = %q, %v, want it to end in %q", meta, got, err, trailing)
-		}
+	if got, err := (gossip.Meta{Level: 8}).Encode(); err != nil || string(got) != emptyFields+"\x01\x01\x08" {
+		t.Errorf("Encode = %q, %v, want the level in the third trailing byte", got, err)
+	}
+	for trailing, meta := range map[string]gossip.Meta{"": {}, "\x01\x01": {}, "\x00\x00\x05": {Level: 5}, "\x01\x01\x07": {Level: 7}} {
 		if got, err := gossip.ParseMeta([]byte(emptyFields + trailing)); err != nil || got != meta {
 			t.Errorf("ParseMeta with %q = %+v, %v, want %+v", trailing, got, err, meta)
 		}

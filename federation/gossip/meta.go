@@ -1,7 +1,6 @@
 package gossip
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 
@@ -32,12 +31,7 @@ type Meta struct {
 	// Cut is the time (RFC 3339) at which the connection to the parent site went down. It is set only on the node that
 	// maintains that connection, and is empty while the connection is up.
 	Cut string
-	// Signs means that other sites may rely on this node to sign the data that it sends. It is encoded as a trailing
-	// byte, which earlier releases ignore.
-	Signs bool
-	// KeepsDecisions means that this node honours ledger.FlagKeepDecisions. It is a second trailing byte.
-	KeepsDecisions bool
-	// Level ranks what this node can do. It is a third trailing byte, and 0 from the releases that send none.
+	// Level ranks what this node can do. It is 0 from the releases that send none.
 	Level uint8
 }
 
@@ -51,20 +45,12 @@ func (m Meta) Encode() ([]byte, error) {
 		}
 		b = append(append(b, byte(len(f))), f...)
 	}
-	// A reader takes a missing byte for 0.
-	trailing := []byte{toByte(m.Signs), toByte(m.KeepsDecisions), m.Level}
-	b = append(b, bytes.TrimRight(trailing, "\x00")...)
+	// Release 0.7.0 reads the two ones as "signs its data" and "keeps decisions".
+	b = append(b, 1, 1, m.Level)
 	if len(b) > MetaBytesMax {
 		return nil, fmt.Errorf("%w: %d bytes, at most %d", ErrMetaSize, len(b), MetaBytesMax)
 	}
 	return b, nil
-}
-
-func toByte(flag bool) byte {
-	if flag {
-		return 1
-	}
-	return 0
 }
 
 // ParseMeta decodes the wire encoding.
@@ -86,13 +72,5 @@ func ParseMeta(b []byte) (Meta, error) {
 	}
 	var trailing [3]byte
 	copy(trailing[:], b[at:])
-	return Meta{
-		Addr:           fields[0],
-		Version:        fields[1],
-		Role:           fields[2],
-		Cut:            fields[3],
-		Signs:          trailing[0] == 1,
-		KeepsDecisions: trailing[1] == 1,
-		Level:          trailing[2],
-	}, nil
+	return Meta{Addr: fields[0], Version: fields[1], Role: fields[2], Cut: fields[3], Level: trailing[2]}, nil
 }

@@ -18,9 +18,8 @@ const FlagReserve uint8 = 1 << 1
 // each kind of command belongs to one table.
 const FlagKeepExpired uint8 = 1 << 2
 
-// FlagKeepDecisions tells a table to spare what is still in force when it trims its history. Releases up to 0.5.0
-// ignore the flag, so a proposer sets it only if all nodes of the site know it. Without it, a table must trim exactly
-// as those releases do.
+// FlagKeepDecisions tells a table to spare what is still in force when it trims its history. A node sets it on every
+// command. The commands in a stored log may lack it, and a table must then trim exactly as it did when they were written.
 const FlagKeepDecisions uint8 = 1 << 3
 
 // Command is one self-contained change to the replicated state. Applying it needs no clock, randomness or

@@ -10,8 +10,7 @@
 // encrypted before they are proposed. Codes, names and addresses of sites and nodes are not.
 //
 // A table deletes by [Command.ExpiryTime], so a proposer whose clock is not trusted makes it prune nothing. It spares
-// what is in force only if the command has [FlagKeepDecisions]. That flag is set once all nodes of the site know it, so
-// that their states stay equal.
+// what is in force if the command has [FlagKeepDecisions], which only the commands in old logs lack.
 //
 // Everything here is safe for concurrent use, except a Tx, which is valid only while its command executes.
 package ledger

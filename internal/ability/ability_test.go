@@ -2,10 +2,7 @@ package ability
 
 import (
 	"math"
-	"slices"
 	"testing"
-
-	"fengsui/internal/testenv"
 )
 
 func TestTableRisesToTheCurrentLevel(t *testing.T) {
@@ -35,100 +32,62 @@ func TestAnUnknownPeerNeitherHasNorLacksAnAbility(t *testing.T) {
 			t.Errorf("a much later release cannot %s", a.Name())
 		}
 	}
-	if got, want := Level(6).ListLacking(), SendLevel; len(got) == 0 || got[0] != want {
-		t.Errorf("level 6 lacks %v, want %v first", got, want)
+	if got, want := Minimum.ListLacking(), RefuseOldPeers; len(got) == 0 || got[0] != want {
+		t.Errorf("the minimum lacks %v, want %v first", got, want)
 	}
 }
 
-func TestSitesAreRecognised(t *testing.T) {
+func TestOnlyAnOldVersionMakesASiteTooOld(t *testing.T) {
 	for _, c := range []struct {
-		sent     Level
-		versions []string // of the site, and then of its nodes
-		want     Level
+		name       string
+		sent       Level
+		versions   []string
+		want       Level
+		oldVersion string
 	}{
-		{0, []string{TooOldVersion}, 1},
-		{0, []string{"e345e9c0"}, 2},
-		{0, []string{"251b8763"}, 3},
-		{0, []string{"93304c847"}, 4},
-		{0, []string{"0.4.0-dev.20261230164706"}, 4},
-		{0, []string{"0.5.0-dev.20261231105135"}, 5},
-		{0, []string{"v0.6.1"}, 6},
-		{0, []string{"0.6.0", "", "0.5.0", "0.7.0"}, 5},
-		{0, []string{"0.5.0", "0.6.0", "dev"}, 5},
-		{0, []string{"0.7.0", "0.6.0"}, Unknown},
-		{0, []string{"0.10.0"}, Unknown},
-		{0, []string{"0.262.0"}, Unknown},
-		{0, []string{"1.2.0"}, Unknown},
-		{0, []string{"dev"}, Unknown},
-		{0, []string{""}, Unknown},
-		{5, []string{"0.7.0"}, 5},
-		{9, []string{"dev"}, 9},
+		{"a release named by its commit", 0, []string{"e345e9c0"}, 2, "e345e9c0"},
+		{"the first release", 0, []string{"7c67176"}, 1, "7c67176"},
+		{"a build that leads to 0.6.0", 0, []string{"0.6.0-dev.20270104121325", ""}, 6, "0.6.0-dev.20270104121325"},
+		{"0.7.0 leads an older node", 5, []string{"0.7.0", "", "0.5.0"}, 5, "0.5.0"},
+		{"0.7.0 is on trial", 6, []string{"0.7.0-dev.20270108210159"}, Minimum, ""},
+		{"0.7.0 has not heard all its nodes", 0, []string{"0.7.0", ""}, Unknown, ""},
+		{"a third-party platform", 0, []string{""}, Unknown, ""},
+		{"a site that refuses its old node itself", Minimum, []string{"0.8.0", "0.6.0"}, Minimum, ""},
+		{"a build with a number of its own", Current, []string{"0.1.0"}, Current, ""},
 	} {
-		if got := OfSite(c.sent, c.versions[0], c.versions[1:]...); got != c.want {
-			t.Errorf("OfSite(%d, %q) = %d, want %d", c.sent, c.versions, got, c.want)
+		if got, oldVersion := OfSite(c.sent, c.versions...); got != c.want || oldVersion != c.oldVersion {
+			t.Errorf("%s: OfSite = %d, %q, want %d, %q", c.name, got, oldVersion, c.want, c.oldVersion)
 		}
 	}
 }
 
-func TestNodesAreRecognised(t *testing.T) {
-	for name, c := range map[string]struct{ got, want Level }{
-		"0.3.0":                    {OfNode(0, false, "251b8763"), 3},
-		"0.5.0":                    {OfNode(0, false, "0.5.0"), 5},
-		"0.6.0":                    {OfNode(0, true, "0.6.0"), 6},
-		"0.6.0 on trial":           {OfNode(0, false, "0.6.0"), 5},
-		"a build without a number": {OfNode(0, false, "dev"), Minimum},
-		"a later one on trial":     {OfNode(6, true, "0.7.0"), 6},
+func TestOnlyANodeWithoutALevelIsTooOld(t *testing.T) {
+	for sent, want := range map[Level]bool{Unknown: true, 2: false, 6: false, Minimum: false, 200: false} {
+		if got := OfNode(sent).Lacks(DeliverRecords); got != want {
+			t.Errorf("a node that sends level %d is too old = %t, want %t", sent, got, want)
+		}
+	}
+}
+
+func TestWhichBundlesRefuseOldPeers(t *testing.T) {
+	for version, want := range map[string]bool{
+		"e345e9c0": false, "0.6.0": false, "0.7.0": false, "0.7.1": false, "0.7.0-dev.20270108210159": false,
+		"0.8.0-dev.20270110000000": true, "0.70.0": true, "1.0.0": true, "custom": true,
 	} {
-		if c.got != c.want {
-			t.Errorf("%s has level %d, want %d", name, c.got, c.want)
+		if got := RefusesOldPeers(version); got != want {
+			t.Errorf("RefusesOldPeers(%q) = %t, want %t", version, got, want)
 		}
 	}
 }
 
-func TestMessagesShowWhatTheirSenderCanDo(t *testing.T) {
-	for name, holds := range map[string]bool{
-		"revision 0":        OfAnswer(0).Lacks(ComputeStatistics),
-		"revision 1":        OfAnswer(1).Can(ComputeStatistics) && !OfAnswer(1).Can(SendLevel),
-		"a level":           OfAnswer(uint32(Current)) == Current,
-		"the marker":        OfRefusal(`sid: "` + RefusalMarker + `" is no number`).Lacks(SearchAllFields),
-		"another refusal":   OfRefusal("busy") == Unknown,
-		"a proof":           OfAlert(true).Can(KeepHostRecords),
-		"no proof":          OfAlert(false).Lacks(KeepHostRecords),
-		"reports":           OfBlockReports(Unknown, true).Can(ReportBlocks),
-		"silence":           !OfBlockReports(Unknown, false).Can(ReportBlocks),
-		"nothing to report": OfBlockReports(Current, false).Can(ReportBlocks),
-		"before going back": OfBlockReports(5, true).Lacks(ReportBlocks),
-	} {
-		if !holds {
-			t.Errorf("%s is read wrongly", name)
-		}
-	}
-}
-
-func TestASiteIsNeverAboveOneOfItsNodes(t *testing.T) {
-	random := testenv.Random(t)
-	releases := []string{"e345e9c0", "251b8763", "0.4.0", "0.5.0", "0.6.0"}
-	for range 200 {
-		var versions []string
-		var levels []Level
-		for range 1 + random.IntN(7) {
-			i := random.IntN(len(releases))
-			versions = append(versions, releases[i])
-			levels = append(levels, Minimum+Level(i))
-		}
-		if got, want := OfSite(Unknown, versions[0], versions[1:]...), slices.Min(levels); got != want {
-			t.Fatalf("OfSite(%q) = %d, want %d", versions, got, want)
-		}
-	}
-}
-
-func FuzzVersion(f *testing.F) {
-	for _, seed := range []string{"0.6.0", "e345e9c0", "0.7.0-dev", TooOldVersion} {
+func FuzzOfSite(f *testing.F) {
+	for _, seed := range []string{"0.6.0", "e345e9c0", "0.7.0-dev", "0.0.1"} {
 		f.Add(seed)
 	}
 	f.Fuzz(func(t *testing.T, version string) {
-		if OfSite(Unknown, version).Can(SendLevel) || OfNode(Unknown, false, version).Can(KeepDecisions) {
-			t.Errorf("the version %q alone gives an ability that must be sent", version)
+		level, oldVersion := OfSite(Unknown, version)
+		if level >= Minimum || level.Lacks(DeliverRecords) != (oldVersion != "") {
+			t.Errorf("OfSite(Unknown, %q) = %d, %q, want an old level with its version, or neither", version, level, oldVersion)
 		}
 	})
 }

@@ -23,11 +23,9 @@ var mayCompareVersions = map[string]string{
 var (
 	versionLiteral = regexp.MustCompile(`^"(v?0\.\d+(\.\d*)?(-dev.*)?|[0-9a-f]{7,9})"$`)
 	versionValue   = regexp.MustCompile(`(?i)(version|release)(\(\))?$`)
-	levelValue     = regexp.MustCompile(`^ability\.\w+(\(.*\))?$|\.(AbilityLevel|SiteLevel\(\)|NodeLevel\(.*\))$`)
+	levelValue     = regexp.MustCompile(`^ability\.\w+(\(.*\))?$|\.(AbilityLevel|SiteLevel\(\))$`)
 
 	versionOrderings = []string{"release.Compare", "release.Number", "semver.Compare", "semver.MajorMinor"}
-	// oldSigns are fields that only the package ability may interpret.
-	oldSigns = []string{"KeepsDecisions", "PreviousKeepsDecisions"}
 )
 
 // findReleaseChecks returns the places that tell releases apart without asking for an ability.
@@ -38,26 +36,16 @@ func findReleaseChecks(root ast.Node) (found []ast.Node) {
 	namesARelease := func(operands ...ast.Expr) bool {
 		return matches(versionValue, operands...) && matches(versionLiteral, operands...)
 	}
-	allowed := map[ast.Node]bool{}
 	for n := range ast.Preorder(root) {
 		isCheck := false
 		switch n := n.(type) {
-		case *ast.AssignStmt:
-			for _, target := range n.Lhs {
-				allowed[target] = true
-			}
 		case *ast.CallExpr:
 			name := types.ExprString(n.Fun)
-			for _, arg := range n.Args {
-				allowed[arg] = name == "ability.OfNode"
-			}
 			isCheck = slices.Contains(versionOrderings, name) || namesARelease(n.Args...)
 		case *ast.BinaryExpr:
 			isComparison := n.Op.Precedence() == token.EQL.Precedence()
 			isUnknown := types.ExprString(n.Y) == "ability.Unknown"
 			isCheck = isComparison && (namesARelease(n.X, n.Y) || matches(levelValue, n.X, n.Y) && !isUnknown)
-		case *ast.SelectorExpr:
-			isCheck = slices.Contains(oldSigns, n.Sel.Name) && !allowed[n]
 		}
 		if isCheck {
 			found = append(found, n)
@@ -69,8 +57,8 @@ func findReleaseChecks(root ast.Node) (found []ast.Node) {
 func TestOnlyOnePlaceTellsReleasesApart(t *testing.T) {
 	testenv.EnterRepository(t)
 	for _, s := range sources(t) {
-		// The gossip package encodes the fields, and the other folders talk to no peer.
-		isExempt := within(s.path, "federation/gossip") || within(s.path, "capture") || within(s.path, "analyze")
+		// These folders talk to no peer.
+		isExempt := within(s.path, "capture") || within(s.path, "analyze")
 		for folder := range mayCompareVersions {
 			isExempt = isExempt || within(s.path, folder)
 		}
@@ -86,17 +74,15 @@ func TestOnlyOnePlaceTellsReleasesApart(t *testing.T) {
 
 func TestReleaseChecksAreFound(t *testing.T) {
 	for expr, want := range map[string]int{
-		`release.Compare(site.Version, other) == release.Older`: 1,
-		`strings.HasPrefix(s.GetVersion(), "0.5")`:              1,
-		`site.Version < "0.6.0"`:                                1,
-		`meta.Version == "e345e9c0"`:                            1,
-		`site.AbilityLevel >= 6`:                                1,
-		`m.SiteLevel() == ability.Current`:                      1,
-		`!member.Meta.KeepsDecisions`:                           1,
-		`ability.OfNode(0, meta.KeepsDecisions, meta.Version)`:  0,
-		`site.AbilityLevel.Can(ability.KeepOrders) && isOnline`: 0,
-		`site.AbilityLevel != ability.Unknown`:                  0,
-		`node.Version != site.Version`:                          0,
+		`release.Compare(site.Version, other) == release.Older`:     1,
+		`strings.HasPrefix(s.GetVersion(), "0.5")`:                  1,
+		`site.Version < "0.6.0"`:                                    1,
+		`meta.Version == "e345e9c0"`:                                1,
+		`site.AbilityLevel >= 6`:                                    1,
+		`m.SiteLevel() == ability.Current`:                          1,
+		`site.AbilityLevel.Can(ability.RefuseOldPeers) && isOnline`: 0,
+		`site.AbilityLevel != ability.Unknown`:                      0,
+		`node.Version != site.Version`:                              0,
 	} {
 		parsed, err := parser.ParseExpr(expr)
 		if err != nil {

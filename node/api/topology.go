@@ -25,7 +25,8 @@ type TopologySite struct {
 	Children   []TopologySite    `json:"children"`
 	ThirdParty bool              `json:"foreign,omitempty"` // a third-party platform
 	Version    string            `json:"version,omitempty"` // version of its program
-	TooOld     bool              `json:"too_old,omitempty" doc:"its release cannot deliver records: upgrade it"`
+	TooOld     bool              `json:"too_old,omitempty" doc:"this release refuses its release: upgrade it"`
+	OldVersion string            `json:"old_version,omitempty" doc:"with too_old: the version of the node that is too old"`
 
 	AbilityLevel ability.Level `json:"ability_level,omitempty" doc:"the lowest of its nodes; absent if not known"`
 	Lacks        []Ability     `json:"lacks,omitempty" doc:"what that level cannot do yet"`
@@ -192,8 +193,6 @@ type SiteLimits struct {
 	Delay   time.Duration `json:"delay_ns,omitempty" doc:"how long the links of files on the way may be silent"`
 
 	DeclinesBlocking bool `json:"declines_blocking,omitempty" doc:"it has chosen not to block"`
-	IgnoresSettings  bool `json:"ignores_settings,omitempty" doc:"its release takes no settings from above"`
-	IgnoresWatch     bool `json:"ignores_watch,omitempty" doc:"its release does not watch for the traces of intrusions"`
 }
 
 // AwaitedDelayMax is the longest delay of a site that a command still waits for.

@@ -63,6 +63,10 @@ type Member struct {
 // NodeKeys maps the names of a site's nodes to the fingerprints of their keys.
 type NodeKeys = map[string]gmcrypto.Fingerprint
 
+// AnyNode is a wildcard name in NodeKeys. It is stored for a node that has never heard from its site, and so knows no
+// keys. peerauth.Authorizer then admits any node of the site, until the site's ledger lists node keys.
+const AnyNode = "*"
+
 // ParentSite describes the parent site, as learned from the invite's token and from the enrolment.
 type ParentSite struct {
 	Site            identity.Site `json:"site"`

@@ -240,14 +240,6 @@ func requestEnrolment(
 				nextAddr++
 				reportOnce("asking " + t.GetParent() + " at " + addr)
 				target := link.Target{Addr: addr, Site: identity.Site(t.GetParent())}
-				// An incompatible release at the inviting site ends the attempt. Other errors move on to the next
-				// address.
-				if err := checkRelease(ctx, cfg, transport, target); wire.CodeOf(err) == wire.CodeVersion {
-					return nil, err
-				} else if err != nil {
-					errs = append(errs, err)
-					continue
-				}
 				stream, err := transport.OpenStream(ctx, target, link.KindEnrol)
 				if err == nil {
 					return stream, nil

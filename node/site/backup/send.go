@@ -31,8 +31,7 @@ type (
 	offer struct {
 		Name  string `json:"name"`
 		Bytes int64  `json:"bytes"`
-		// Chunk is set if the file is a chunk. A parent that runs an older release (e345e9c0) ignores this field, and
-		// stores the file as a segment.
+		// Chunk is set if the file is a chunk.
 		Chunk bool `json:"chunk,omitempty"`
 	}
 	answer struct {

@@ -278,7 +278,7 @@ func cacheKinds() []datadir.Kind {
 		},
 		// This file lists the addresses from which nodes connected recently.
 		{
-			Name: kindCache, Patterns: globs("known-addresses", mesh.LevelFile, mesh.UpgradedFile),
+			Name: kindCache, Patterns: globs("known-addresses", mesh.LevelFile),
 			Harmless: true, Valid: isText,
 		},
 		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},

@@ -157,13 +157,13 @@ func AskVitals(ctx context.Context, conn net.Conn) (api.Vitals, error) {
 	return rep.Vitals, err
 }
 
-// AskHealth asks over conn for the other node's encoded health, and closes conn. An older release refuses.
+// AskHealth asks over conn for the other node's encoded health, and closes conn.
 func AskHealth(ctx context.Context, conn net.Conn) ([]byte, error) {
 	rep, err := roundTrip(ctx, conn, request{Op: opHealth})
 	return rep.Health, err
 }
 
-// AskDialParent returns nil if the other node can connect to the parent site, and closes conn. An older release refuses.
+// AskDialParent returns nil if the other node can connect to the parent site, and closes conn.
 func AskDialParent(ctx context.Context, conn net.Conn) error {
 	_, err := roundTrip(ctx, conn, request{Op: opDialParent})
 	return err

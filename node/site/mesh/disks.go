@@ -185,7 +185,8 @@ func (m *Mesh) HandOver(ctx context.Context, node, reason string) {
 	m.Log.Warn("this node has handed over the lead", "node", node, "reason", reason)
 }
 
-// admit is the authorizer's decision, except that a node that has stepped aside sends away whoever can use another node.
+// admit is the authorizer's decision, except that a node that has stepped aside sends away whoever can use another node,
+// and that a release that is too old gets no stream for data.
 func (m *Mesh) admit(p identity.Peer, kind link.Kind) error {
 	if m.isAside.Load() {
 		isBelow := p.Role == identity.RoleNode && p.Site != m.Site && m.Lineage.EverCarried(m.Site, p.Site)
@@ -193,5 +194,13 @@ func (m *Mesh) admit(p identity.Peer, kind link.Kind) error {
 			return fmt.Errorf("%s: %w", p, link.ErrNotReady)
 		}
 	}
-	return m.Auth.Admit(p, kind)
+	if p.Role == identity.RoleNode && p.Site == m.Site {
+		if err := m.checkNodeRelease(p.Node, kind); err != nil {
+			return err
+		}
+	}
+	if err := m.Auth.Admit(p, kind); err != nil {
+		return err
+	}
+	return m.checkChildRelease(p, kind)
 }

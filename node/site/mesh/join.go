@@ -29,6 +29,7 @@ func (m *Mesh) runCluster(ctx context.Context) error {
 	runHelpers := func(ctx context.Context) error {
 		helpers := []func(context.Context){
 			m.learnNodeKeys, m.joinCluster, m.keepReady, m.maintainAddresses, m.Disk.Run, m.stepAsideWhileUnfit,
+			m.trackOldNodes,
 		}
 		task.Each(ctx, helpers, func(ctx context.Context, run func(context.Context)) { run(ctx) })
 		<-ctx.Done()

@@ -113,7 +113,7 @@ func (m *Mesh) openComponents() error {
 
 // openCluster opens this node's Raft instance. The first node of a site bootstraps the cluster.
 func (m *Mesh) openCluster() (*cluster.Cluster, error) {
-	layer := m.Link.RaftLayer()
+	layer := raftLayer{RaftLayer: m.Link.RaftLayer(), mesh: m}
 	cfg := cluster.Config{
 		Node:         m.Cred.Member.Node,
 		Dir:          filepath.Join(m.Config.Data, format.RaftDir),
@@ -193,6 +193,9 @@ func (m *Mesh) fetchState(ctx context.Context, dir string) error {
 
 // OpenNode opens a stream to a node of this site by name.
 func (m *Mesh) OpenNode(ctx context.Context, node string, kind link.Kind) (net.Conn, error) {
+	if err := m.checkNodeRelease(node, kind); err != nil {
+		return nil, err
+	}
 	addr, err := m.AddrOf(node)
 	if err != nil {
 		return nil, err

@@ -48,8 +48,9 @@ type Mesh struct {
 	// forgotten its Raft votes. Only the service that runs the cluster uses this field.
 	diskConfirmed bool
 	levels        *levelTracker
-	openedCluster atomic.Pointer[cluster.Cluster] // the Raft instance that was opened last
-	givenPeers    atomic.Pointer[[]string]        // the addresses of the last call of FindPeers
+	oldNodes      atomic.Pointer[map[string]string] // the versions of the nodes that are too old, by name
+	openedCluster atomic.Pointer[cluster.Cluster]   // the Raft instance that was opened last
+	givenPeers    atomic.Pointer[[]string]          // the addresses of the last call of FindPeers
 
 	peerDisks peerDisks
 	isAside   atomic.Bool // the sites below are sent to other nodes

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"fengsui/federation/ledger"
-	"fengsui/internal/ability"
 )
 
 // flaggingProposer sets the flags that tell the ledger's tables what they may delete.
@@ -21,14 +20,11 @@ func (p flaggingProposer) Propose(ctx context.Context, commands ...ledger.Comman
 
 // flagCommands returns a copy of the commands with those flags.
 func (m *Mesh) flagCommands(commands []ledger.Command) []ledger.Command {
-	var flags uint8
+	flags := ledger.FlagKeepDecisions
 	// Tables decide expiry by the timestamp of the command that they apply. Without this flag, one node with an
 	// incorrect clock could delete entries on every node.
 	if !m.Clock.Trusted() {
 		flags |= ledger.FlagKeepExpired
-	}
-	if m.SiteLevel().Can(ability.KeepDecisions) {
-		flags |= ledger.FlagKeepDecisions
 	}
 	commands = slices.Clone(commands)
 	for i := range commands {

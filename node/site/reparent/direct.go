@@ -6,7 +6,6 @@ import (
 
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/site/sitehealth"
 )
@@ -93,11 +92,8 @@ func ListUntestedRoutes(province api.TopologySite) map[string][]api.SiteProblem 
 	}
 	problems := map[string][]api.SiteProblem{}
 	for _, county := range listCounties(province) {
-		switch {
-		case county.Place == nil || !county.Place.Direct || county.TopologyVersion == 0:
+		if county.Place == nil || !county.Place.Direct || county.TopologyVersion == 0 {
 			problems[county.Site] = sitehealth.DirectRouteUnauthorised.SiteWarning()
-		case county.AbilityLevel.Lacks(ability.TestDirectRoute):
-			problems[county.Site] = sitehealth.DirectRouteUntested.SiteWarning()
 		}
 	}
 	return problems

@@ -59,8 +59,6 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 			out.Limits = sitehealth.LinkLimits(health).Behind(parent.Limits)
 		}
 		out.Limits.DeclinesBlocking = health.GetDeclinesBlocking()
-		out.Limits.IgnoresSettings = out.AbilityLevel.Lacks(ability.TakeSettings)
-		out.Limits.IgnoresWatch = out.AbilityLevel.Lacks(ability.KeepWatch)
 		if out.IsReachable() {
 			out.Carrier = health.GetCarrier()
 		}
@@ -76,17 +74,6 @@ func View(root string, sites []*wire.SiteState, doc *topology.Document) api.Topo
 	return build(self, nil)
 }
 
-// LevelOf returns the level of abilities that a site's report shows.
-func LevelOf(s *wire.SiteState) ability.Level {
-	var nodeVersions []string
-	for _, n := range s.GetNodes() {
-		if n.GetVersion() != "" {
-			nodeVersions = append(nodeVersions, n.GetVersion())
-		}
-	}
-	return ability.OfSite(ability.FromWire(s.GetLevel()), s.GetVersion(), nodeVersions...)
-}
-
 func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	site := identity.Site(s.GetSite())
 	// A site's Place is its entry in the topology document. The entry's Parent is empty if the document does not list
@@ -94,7 +81,7 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 	entry := doc.Place(site)
 	// TopologyVersion is the version of the topology document that the site holds. MoveError is the reason why the site
 	// has not moved to the parent that the document assigns to it. Key is the fingerprint of the site's key. Probe
-	// marks a site that only monitors, and TooOld a site whose release is too old to deliver records.
+	// marks a site that only monitors.
 	out := api.TopologySite{
 		Site:            s.GetSite(),
 		Name:            s.GetName(),
@@ -110,9 +97,9 @@ func describe(s *wire.SiteState, doc *topology.Document) api.TopologySite {
 		TopologyVersion: s.GetChart(),
 		Probe:           s.GetProbe(),
 		MoveError:       s.GetTrouble(),
-		TooOld:          register.TooOld(s),
 	}
-	out.AbilityLevel = LevelOf(s)
+	out.AbilityLevel, out.OldVersion = register.LevelOf(s)
+	out.TooOld = out.AbilityLevel.Lacks(ability.DeliverRecords)
 	out.Lacks = api.ListLacking(out.AbilityLevel)
 	if entry.Parent != "" {
 		out.Place = &entry

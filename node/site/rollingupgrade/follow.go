@@ -57,7 +57,9 @@ type Follower struct {
 	Health        func(context.Context) []telemetry.Finding
 	Coverage      func(context.Context) (upgrade.Coverage, error)
 	Confirmed     func() // called when the trial has succeeded
-	Logger        *slog.Logger
+	// CheckPeers returns an error if this program refuses a peer that worked with a program of the given level.
+	CheckPeers func(previous ability.Level) error
+	Logger     *slog.Logger
 
 	Started    time.Time // start time of this process
 	FirstStart bool      // the node was just created or restored
@@ -164,9 +166,7 @@ func (f *Follower) step(ctx context.Context) (time.Duration, error) {
 		HealthyDeadline: o.Within + extension,
 		HealthBefore:    map[string]int{},
 		Coverage:        &coverage,
-
-		PreviousLevel:          uint8(ability.Current),
-		PreviousKeepsDecisions: true, // for a trial of release 0.6.0
+		PreviousLevel:   uint8(ability.Current),
 	}
 	if err := f.Site.ReportStage(ctx, o, Trying, ""); err != nil {
 		return 0, err
@@ -266,6 +266,10 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 	healthySince := time.Now()
 	reason := "it was too slow"
 	for time.Since(began) < t.HealthyDeadline {
+		// The previous program could not know which peers this one refuses.
+		if err := f.CheckPeers(ability.Level(t.PreviousLevel)); err != nil {
+			return f.failTrial(t, fmt.Sprintf("would cut off an older release (%v)", err))
+		}
 		for _, check := range f.Health(ctx) {
 			before, known := t.HealthBefore[check.Name]
 			// A check is unhealthy if it is worse than before the upgrade, or if it is new and failing.
@@ -291,8 +295,13 @@ func (f *Follower) superviseTrial(ctx context.Context, t *upgrade.Trial) error {
 		case <-time.After(pollInterval):
 		}
 	}
+	return f.failTrial(t, fmt.Sprintf("was not healthy within %s (%s)", t.HealthyDeadline, reason))
+}
+
+// failTrial returns to the previous program.
+func (f *Follower) failTrial(t *upgrade.Trial, reason string) error {
 	f.Logger.Error("the new version is not healthy: rolling back", "version", t.Version, "why", reason)
-	if err := f.Dir.Fail(fmt.Sprintf("was not healthy within %s (%s)", t.HealthyDeadline, reason)); err != nil {
+	if err := f.Dir.Fail(reason); err != nil {
 		return err
 	}
 	return upgrade.ErrSwitch

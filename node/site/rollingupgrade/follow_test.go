@@ -18,17 +18,18 @@ import (
 	"fengsui/deploy/bundle"
 	"fengsui/deploy/upgrade"
 	"fengsui/gmcrypto"
+	"fengsui/internal/ability"
 	"fengsui/node/infra/telemetry"
 )
 
 // site is three nodes that run 1.0.0 and are ordered to run 2.0.0.
 type site struct {
-	order          StoredOrder
-	bundle         []byte
-	signer         string
-	ill, distrusts string // a node each
-	cutFor         time.Duration
-	knownOrders    map[string]int64
+	order                   StoredOrder
+	bundle                  []byte
+	signer                  string
+	ill, distrusts, cutsOff string // a node each
+	cutFor                  time.Duration
+	knownOrders             map[string]int64
 
 	mu    sync.Mutex
 	nodes []Progress
@@ -89,6 +90,12 @@ func (m member) live(ctx context.Context, dir upgrade.Dir) error {
 		}
 		f := Follower{Node: m.name, Version: "1.0.0", Dir: dir, Site: m, Logger: slog.New(slog.DiscardHandler)}
 		f.Coverage = func(context.Context) (upgrade.Coverage, error) { return upgrade.Coverage{}, nil }
+		f.CheckPeers = func(ability.Level) error {
+			if m.cutsOff == m.name {
+				return errors.New("440106 is too old")
+			}
+			return nil
+		}
 		f.Confirmed = func() {
 			if now, err := dir.State(); err != nil || now.Trial != nil {
 				panic("confirmed during the trial")
@@ -128,6 +135,11 @@ func TestASiteIsUpgradedOneNodeAtATime(t *testing.T) {
 	}{
 		"all is well":     {func(*site) {}, all, "runs 2.0.0"},
 		"the line is cut": {func(s *site) { s.cutFor = 20 * time.Second }, all, "runs 2.0.0"},
+		"a peer would be cut off": {
+			func(s *site) { s.cutsOff = "n2" },
+			"n1 trying, n1 done, n2 trying, n2 failed",
+			"back on 1.0.0: 2.0.0 would cut off an older release (440106 is too old)",
+		},
 		"health fails": {
 			func(s *site) { s.ill = "n2" },
 			"n1 trying, n1 done, n2 trying, n2 failed",

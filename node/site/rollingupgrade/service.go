@@ -22,6 +22,7 @@ import (
 	"fengsui/federation/ledger"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/api"
 )
 
 // Blobs stores bundles, and fetches them from other nodes.
@@ -50,6 +51,7 @@ type Service struct {
 	// A Progress describes one node, and how far its upgrade has come.
 	Members func() []Progress                         // lists the nodes of this site, without their upgrade stage
 	Subtree func(context.Context) ([]Progress, error) // the nodes of this site and of the sites below
+	View    func() (api.TopologySite, error)          // this site and those below it
 
 	receiving sync.Mutex
 }
@@ -165,6 +167,13 @@ func (svc *Service) Order(ctx context.Context, r Request) (Status, error) {
 		return Status{}, err
 	}
 	if err := svc.checkDowngrade(o, r.Targets, subtree); err != nil {
+		return Status{}, err
+	}
+	tree, err := svc.View()
+	if err != nil {
+		return Status{}, err
+	}
+	if err := svc.checkCutOff(o, r.Targets, tree); err != nil {
 		return Status{}, err
 	}
 	return svc.publish(ctx, o, r.Targets)

@@ -123,9 +123,12 @@ func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem)
 			causes = append(causes, p)
 		}
 	}
-	if site.IsReachable() {
+	switch {
+	case site.IsReachable():
 		causes = append(causes, listUnreportedCauses(site, now)...)
-	} else {
+	case site.TooOld:
+		causes = append(causes, api.SiteProblem{ID: causeOldRelease, Level: api.SiteStuck, Since: site.Since})
+	default:
 		causes = append(causes, api.SiteProblem{ID: causeOffline, Level: api.SiteUnknown, Since: site.Since})
 	}
 	present := map[string]bool{}

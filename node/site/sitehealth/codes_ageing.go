@@ -20,7 +20,6 @@ const (
 
 	DirectRouteFails        Code = "direct_route.fails"
 	DirectRouteUnauthorised Code = "direct_route.unauthorised"
-	DirectRouteUntested     Code = "direct_route.untested"
 
 	IssuedRulesOld  Code = "old_rules.issued"
 	BuiltinRulesOld Code = "old_rules.builtin"

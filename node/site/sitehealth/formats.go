@@ -51,7 +51,6 @@ var formats = map[Code]string{
 	CalendarMissing:         "there is no holiday calendar for %d, so deadlines in working days are provisional",
 	DirectRouteFails:        "the test of the direct route to %s fails: %v",
 	DirectRouteUnauthorised: "it is not authorised for the direct route",
-	DirectRouteUntested:     "its release does not test the direct route",
 	IssuedRulesOld:          "the newest rule set dates from %s",
 	BuiltinRulesOld:         "no rule set has been issued, and the built-in rules date from %s",
 	LimitRefused:            "items of %v that were over a limit or invalid, and were not kept: %d",

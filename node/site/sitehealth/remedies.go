@@ -34,7 +34,7 @@ var remedies = map[string]api.Wording{
 		ZH: "检查该站点的主机及其到上级的链路；告警暂存于该站点",
 		EN: "check the site's machine and its link to its parent; its alerts wait there",
 	},
-	causeOldRelease: {ZH: "升级该站点；告警暂存于该站点", EN: "upgrade the site; its alerts wait there"},
+	causeOldRelease: {ZH: "在该站点安装新版本；被拒期间，告警暂存于该站点", EN: "install the new release at the site; while it is refused, its alerts wait there"},
 	causeClock:      {ZH: "在该站点及其上级启用 NTP 校时", EN: "run NTP at the site and at its parent"},
 	causeNoQuorum:   {ZH: api.QuorumAdviceZH, EN: api.QuorumAdvice},
 	causeDisk: {
@@ -66,8 +66,8 @@ var remedies = map[string]api.Wording{
 		EN: "issue the State Council's holidays at the top site: fengsui policy issue calendar NAME FILE",
 	},
 	DirectRoute: {
-		ZH: "放通区县到省级节点的端口；未授权的，在省级执行 fengsui topology backup 站点代码 --direct；旧版本请升级",
-		EN: "let the county reach the province's port; authorise it with fengsui topology backup CODE --direct; upgrade an older release",
+		ZH: "放通区县到省级节点的端口；未授权的，在省级执行 fengsui topology backup 站点代码 --direct",
+		EN: "let the county reach the province's port; authorise it with fengsui topology backup CODE --direct",
 	},
 	Tokens: {
 		ZH: "请令牌所有者创建同名的新令牌并更新调用程序，或吊销不再使用的令牌",

@@ -32,7 +32,7 @@ const (
 	PolicyTable     = "policy table"
 )
 
-// These are the details of a Ledger problem that name its cause. Releases up to 0.5.0 compare them, so they never change.
+// These are the details of a Ledger problem that name its cause.
 const (
 	DiskFull = "disk full"
 	NoQuorum = "no quorum"
@@ -84,6 +84,9 @@ func prepareText(text string) string {
 	}
 	return text
 }
+
+// codeOf returns the code of a problem. The stored report of an old site may have none.
+func codeOf(p *wire.SiteProblem) Code { return Code(cmp.Or(p.GetCode(), p.GetId())) }
 
 func keyOf(p *wire.SiteProblem) string { return p.Level + " " + p.Id + " " + codeOf(p).cause() }
 

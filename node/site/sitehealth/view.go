@@ -153,7 +153,7 @@ func viewProblem(p *wire.SiteProblem) api.SiteProblem {
 		Level:      normalizeLevel(p.Level),
 		Node:       p.Node,
 		Title:      Title(p.Id),
-		Detail:     redact.Text(p.Detail), // releases up to 0.5.0 send whole URLs
+		Detail:     redact.Text(p.Detail), // a stored report of release 0.5.0 may hold whole URLs
 		HealthCode: api.HealthCode{Code: string(code), Args: p.Args},
 		Text:       code.describe(p.Args),
 		Since:      timeOf(p.Since),

@@ -57,6 +57,8 @@ type siteKeyDocument struct {
 // SendsFiles reports whether this site reaches its parent by files, and not over the network.
 func (t *Tree) SendsFiles() bool { return t.Config.Folders.ToParent != "" }
 
+func (t *Tree) isLinkOneWay() bool { return t.SendsFiles() && t.Config.Folders.FromParent == "" }
+
 func (t *Tree) usesFolders() bool { return t.SendsFiles() || t.Config.Folders.FromChildren != "" }
 
 // CarryActs lets a log of acts travel on links of files, under a name that must never change. Call it from the module's
@@ -94,17 +96,18 @@ func (t *Tree) openFolders() error {
 			Keep:         settings.Keep,
 			MaxBytes:     settings.MaxBytes,
 		},
-		Store:    folderStore{t.Site, lwwstore.NewCollection[[]byte](t.Observations, lwwstore.Options{Name: "ferry"})},
-		Logger:   t.Log.With("part", "folders"),
-		Sources:  f.sources,
-		Notes:    f.listNotes(records),
-		Signer:   func() ferry.Signer { return ferry.Signer{Key: t.Cred.NodeKey, Chain: t.Cred.Chain()} },
-		Parent:   f.findParent,
-		SiteKey:  f.findSiteKey,
-		Admit:    f.admitSender,
-		HasLeft:  f.hasLeft,
-		Verifier: f.sessions.Verifier,
-		Enrol:    f.sessions.Enrol,
+		Store:        folderStore{t.Site, lwwstore.NewCollection[[]byte](t.Observations, lwwstore.Options{Name: "ferry"})},
+		Logger:       t.Log.With("part", "folders"),
+		Sources:      f.sources,
+		Notes:        f.listNotes(records),
+		Signer:       func() ferry.Signer { return ferry.Signer{Key: t.Cred.NodeKey, Chain: t.Cred.Chain()} },
+		Parent:       f.findParent,
+		SiteKey:      f.findSiteKey,
+		Admit:        f.admitSender,
+		HasLeft:      f.hasLeft,
+		CheckRelease: f.checkSenderRelease,
+		Verifier:     f.sessions.Verifier,
+		Enrol:        f.sessions.Enrol,
 	})
 	t.folders = f
 	f.registerMetrics()

@@ -1,49 +1,14 @@
 package tree
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/ability"
-	"fengsui/node/site/reparent"
 )
-
-// ReadLevels returns a function that gives the level of abilities and the parent of this site, of one below it, or of
-// one above it. The level of a site above is known only if that site and those in between send levels.
-func (t *Tree) ReadLevels() func(identity.Site) (_ ability.Level, parent identity.Site) {
-	own := t.mesh.SiteLevel()
-	above := t.listLevelsAbove()
-	readBelow := sync.OnceValue(t.readStatesBelow)
-	return func(site identity.Site) (ability.Level, identity.Site) {
-		i := indexOfSite(above, site)
-		switch {
-		case site == t.Site:
-			return own, identity.Site(t.Parent().GetSite())
-		case i >= 0 && i+1 < len(above):
-			return ability.FromWire(above[i].Level), identity.Site(above[i+1].Site)
-		case i >= 0:
-			return ability.FromWire(above[i].Level), ""
-		}
-		state := readBelow()[site.String()]
-		// A site reports its backup parent while it uses that, but the assigned one will get its data too.
-		assigned := t.Lineage.Document().Place(site).Parent
-		return reparent.LevelOf(state), cmp.Or(assigned, identity.Site(state.GetParent()))
-	}
-}
-
-func (t *Tree) readStatesBelow() map[string]*wire.SiteState {
-	states := map[string]*wire.SiteState{}
-	summary, _ := t.Subtree() // an unreadable ledger has its own check
-	for _, s := range summary.GetSites() {
-		states[s.GetSite()] = s
-	}
-	return states
-}
 
 func indexOfSite(levels []*wire.SiteLevel, site identity.Site) int {
 	return slices.IndexFunc(levels, func(l *wire.SiteLevel) bool { return l.Site == site.String() })
@@ -64,11 +29,9 @@ func (t *Tree) listLevelsAbove() []*wire.SiteLevel {
 	if parent.GetSite() == "" {
 		return nil
 	}
-	// A leader of an earlier release leaves the stored levels as they were, and so does a link that has become one-way.
-	isOneWay := t.SendsFiles() && t.Config.Folders.FromParent == ""
-	isKeptCurrent := t.mesh.SiteLevel().Can(ability.SendLevel) && !isOneWay
+	// A link that has become one-way leaves the stored levels as they were.
 	stored := t.Enrolment().GetLevels()
-	if !isKeptCurrent || indexOfSite(stored, identity.Site(parent.Site)) != 0 {
+	if t.isLinkOneWay() || indexOfSite(stored, identity.Site(parent.Site)) != 0 {
 		return []*wire.SiteLevel{{Site: parent.Site}}
 	}
 	return stored
@@ -94,7 +57,7 @@ func (f *folders) readLevels(to identity.Site) ([]byte, error) {
 	return register.EncodeLevels(f.tree.listLevelsForChildren())
 }
 
-// applyLevels stores the levels in the parent's file. data is nil if the parent's release sends none.
+// applyLevels stores the levels in the parent's file. data is nil if the parent is too old to send any.
 func (f *folders) applyLevels(ctx context.Context, from identity.Peer, data []byte) error {
 	parent := f.tree.Enrolment()
 	if parent == nil || !f.tree.isParent(from.Site) {

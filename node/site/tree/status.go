@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"fengsui/cascade/register"
 	"fengsui/federation/diskwatch"
 	"fengsui/federation/link"
 	"fengsui/node/api"
@@ -53,16 +52,15 @@ func (t *Tree) ParentStatus() *api.ParentStatus {
 		if out.Since.IsZero() {
 			out.Since = linkState.Since
 		}
-		// The parent has no handler for heartbeat streams. Only the product's first release lacks one, so the parent
-		// must be running that release.
-		if errors.Is(heartbeat.Err, link.ErrKindUnknown) {
-			out.Error += ": it runs release " + register.FirstRelease + ", which is too old for this one, " +
-				t.Version + ": upgrade it; alerts wait here"
-		} else if heartbeat.Err != nil {
+		if heartbeat.Err != nil {
 			out.Error += ": " + heartbeat.Err.Error()
 		}
 	}
-	if !out.Connected {
+	if err := t.checkParentRelease(); err != nil {
+		out.Connected = false
+		out.Error = err.Error()
+		out.Advice = &api.Wording{ZH: "告警暂存于本站点，上级升级后自动上报", EN: "alerts wait here until it is upgraded"}
+	} else if !out.Connected {
 		t.addAdvice(out, linkState.Err)
 	}
 	if leader != t.Config.Node {

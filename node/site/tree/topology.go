@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"fengsui/cascade/journal"
-	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
 	"fengsui/federation/link"
 	"fengsui/federation/topology"
@@ -230,11 +229,8 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 			route.Site, route.Role)
 	}
 	view, _ := t.View() // an unreadable ledger is reported elsewhere
-	for s := range view.All() {
-		if s.TooOld {
-			return telemetry.Degraded, fmt.Sprintf(
-				"%s runs release %s, which is too old to deliver its alerts: upgrade it", s.Site, register.FirstRelease)
-		}
+	if err := t.checkReleasesBelow(view); err != nil {
+		return telemetry.Degraded, err.Error()
 	}
 	if siteNames, count := reparent.ClocksOff(view); count > 0 {
 		return telemetry.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, siteNames)

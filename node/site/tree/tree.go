@@ -60,6 +60,8 @@ func (t *Tree) openServers() error {
 		Alive:   t.mesh.Alive,
 		Logger:  log,
 		Release: t.Version,
+		// The authorizer reads the child's release from the summary that has just been committed.
+		OnOldChild: t.mesh.Link.Readmit,
 	})
 	if err != nil {
 		return err

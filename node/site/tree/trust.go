@@ -158,6 +158,9 @@ func (t *Tree) waitUntilRemoved(ctx context.Context, node string) error {
 func (t *Tree) admitNode(ctx context.Context, peer identity.Peer, addr string) error {
 	c := t.Cluster
 	node := peer.Node
+	if err := t.mesh.CheckNewcomerRelease(ctx, node); err != nil {
+		return err
+	}
 	startCount, err := t.startCount(peer)
 	if err != nil {
 		return err

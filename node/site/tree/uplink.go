@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/cascade/issue"
@@ -33,6 +34,8 @@ type UplinkState struct {
 	uploader        *upload.Client
 	heartbeatClient *register.Heartbeat
 	changedAt       time.Time
+
+	gate atomic.Pointer[parentGate] // of the latest uplink
 
 	parentCertStream lastStream // latest stream for certificate renewal; its Peer has the parent's certificates
 }
@@ -188,8 +191,13 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		return nil, err
 	}
 	var lastUpload lastStream
+	gate := newParentGate()
+	t.Up.gate.Store(gate)
 	openerFor := func(kind link.Kind) func(context.Context) (net.Conn, error) {
 		return func(ctx context.Context) (net.Conn, error) {
+			if err := gate.wait(ctx, kind); err != nil {
+				return nil, err
+			}
 			s, err := connection.Open(ctx, kind)
 			if err != nil {
 				return nil, err
@@ -258,6 +266,7 @@ func (t *Tree) uplinkLoops(route topology.UplinkTarget, stop func()) ([]func(con
 		Summary: t.Subtree, // each heartbeat summarizes this site and all sites below it
 		Logger:  log,
 		OnReply: func(r *wire.HeartbeatReply) {
+			gate.recordReply(r)
 			// The parent's clock is trusted unless it has made a jump that is not confirmed yet.
 			if r.GetClockTrusted() {
 				t.Clock.CompareWithParent(time.Unix(0, r.GetTime()))
@@ -408,9 +417,9 @@ func (t *Tree) recordHeartbeatReplies(ctx context.Context, replies <-chan *wire.
 // gossipInterval is how often a node checks whether its gossiped state, such as that of the uplink, is up to date.
 const gossipInterval = 2 * time.Second
 
-// gossipNodeState keeps this node's gossiped metadata up to date. The metadata holds the node's role, and whether other
-// sites may rely on its signatures. On the leader it also holds the time at which the uplink went down. Only the leader
-// holds the uplink, but users may view its status at any node.
+// gossipNodeState keeps this node's gossiped metadata up to date. The metadata holds the node's role and its level of
+// abilities. On the leader it also holds the time at which the uplink went down. Only the leader holds the uplink, but
+// users may view its status at any node.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
 	for task.Sleep(ctx, gossipInterval) {
 		disconnectedSince := ""
@@ -425,7 +434,6 @@ func (t *Tree) gossipNodeState(ctx context.Context) error {
 		meta := t.mesh.AddLevel(gossiped)
 		meta.Cut = disconnectedSince
 		meta.Role = t.Hooks.Role() // "voter" if the node has a source of packets or logs, and "idle" otherwise
-		meta.Signs = true
 		if meta != gossiped {
 			if err := t.mesh.Gossip.UpdateMeta(meta); err != nil { // the update still spreads, only later
 				t.Log.Debug("the uplink status has not reached the other nodes yet", "error", err)

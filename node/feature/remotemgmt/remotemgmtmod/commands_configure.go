@@ -241,7 +241,7 @@ func printOutcome(f *command.Flags, status api.PolicyStatus, preview api.PolicyC
 		reasons[s.Site] = s.Reason
 	}
 	for i, s := range status.Sites {
-		if s.State != "applied" && !s.Limits.IgnoresSettings {
+		if s.State != "applied" {
 			status.Sites[i].Reason = cmp.Or(reasons[s.Site], s.Reason)
 		}
 		if s.State == "unknown" && status.Sites[i].Reason == "" {

@@ -7,7 +7,6 @@ import (
 	"time"
 
 	"fengsui/federation/link"
-	"fengsui/internal/ability"
 	"fengsui/node/config"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/backup/eventbackup"
@@ -18,11 +17,10 @@ import (
 // openMirror creates the service for the second copies of packets and files.
 func (m *Module) openMirror() {
 	m.mirror = &eventbackup.Mirror{
-		Dir:     filepath.Join(m.Config.Data, format.KeptCopiesDir),
-		Node:    m.Config.Node,
-		Vault:   m.events.Vault,
-		Peers:   m.OtherNodes,
-		CanHold: func(node string) bool { return !m.mesh.NodeLevel(node).Lacks(ability.CopyKeptFiles) },
+		Dir:   filepath.Join(m.Config.Data, format.KeptCopiesDir),
+		Node:  m.Config.Node,
+		Vault: m.events.Vault,
+		Peers: m.OtherNodes,
 		Dial: func(ctx context.Context, node string) (net.Conn, error) {
 			return m.mesh.OpenNode(ctx, node, link.KindKeptCopy)
 		},

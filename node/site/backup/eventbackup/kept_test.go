@@ -106,7 +106,6 @@ func (s *site) start(name, dir string) *file.Store {
 	store, kept := openFiles(s.t, filepath.Join(dir, "files"), s.vault)
 	s.nodes[name] = &Mirror{
 		Dir: filepath.Join(dir, "copies"), Node: name, Vault: s.vault, Kept: kept, Logger: slog.New(slog.DiscardHandler),
-		CanHold: func(string) bool { return true },
 		Peers: func() []string {
 			return slices.DeleteFunc(slices.Sorted(maps.Keys(s.nodes)), func(other string) bool { return other == name })
 		},

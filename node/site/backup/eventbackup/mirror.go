@@ -41,8 +41,7 @@ type Mirror struct {
 	Dir      string // for the copies of other nodes
 	Node     string
 	Vault    sealfile.Vault
-	Peers    func() []string        // the site's other nodes
-	CanHold  func(node string) bool // false for a node whose release holds no copies
+	Peers    func() []string // the site's other nodes
 	Dial     func(ctx context.Context, node string) (net.Conn, error)
 	Disabled bool     // makes no copies, but fetches and holds them
 	Adopt    []string // removed nodes whose copies this node takes over
@@ -148,7 +147,7 @@ func (m *Mirror) saveMarkers() error {
 
 // listHolders returns the nodes that can hold a copy. The list begins after this node's name, which spreads the copies.
 func (m *Mirror) listHolders() []string {
-	names := slices.DeleteFunc(slices.Sorted(slices.Values(m.Peers())), func(node string) bool { return !m.CanHold(node) })
+	names := slices.Sorted(slices.Values(m.Peers()))
 	own, _ := slices.BinarySearch(names, m.Node)
 	return slices.Concat(names[own:], names[:own])
 }

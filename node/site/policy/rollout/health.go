@@ -30,8 +30,7 @@ func canBeWatched(limits api.SiteLimits, kind string) bool {
 }
 
 func declines(limits api.SiteLimits, kind string) bool {
-	return kind == policy.KindBlocklist && limits.DeclinesBlocking || kind == policy.KindSettings && limits.IgnoresSettings ||
-		kind == policy.KindWatch && limits.IgnoresWatch
+	return kind == policy.KindBlocklist && limits.DeclinesBlocking
 }
 
 // addHealth copies a site's health into out, which is that site's state for the policy document d. If the health or the
@@ -51,10 +50,8 @@ func addHealth(out *api.PolicySite, site api.TopologySite, d *wire.Document) {
 	case !isPending(out.State) && out.State != "unknown": // the state is final
 	case site.Limits.OneWay:
 		out.Reason = site.DescribeDelivery()
-	case site.Limits.IgnoresSettings && d.GetKind() == policy.KindSettings:
-		out.Reason = "its release takes no settings from above: upgrade it"
-	case site.Limits.IgnoresWatch && d.GetKind() == policy.KindWatch:
-		out.Reason = "its release does not watch, so it is searched again instead"
+	case site.TooOld:
+		out.Reason = "too old: upgrade it"
 	case site.Limits.ByFiles && out.State == "waiting" && out.Wave > 1:
 		out.Reason += "; " + reasonUnwatched
 	case out.Reason != "":

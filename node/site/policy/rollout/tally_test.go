@@ -14,12 +14,12 @@ import (
 )
 
 func TestTallyAccountsForEverySite(t *testing.T) {
-	sites := []api.PolicySite{{State: "received", Limits: api.SiteLimits{IgnoresSettings: true}}}
+	sites := []api.PolicySite{{State: "received", Limits: api.SiteLimits{DeclinesBlocking: true}}}
 	for _, state := range []string{"issued", "received", "waiting", "applied", "refused", "held", "ended", "unknown"} {
 		sites = append(sites, api.PolicySite{State: state})
 	}
 	want := api.PolicyTally{Wanted: 8, InForce: 1, OnItsWay: 4, Declined: 2, Refused: 1}
-	if got := tallySites("settings", sites...); got != want {
+	if got := tallySites("blocklist", sites...); got != want {
 		t.Errorf("tallySites() = %+v, want %+v", got, want)
 	}
 }

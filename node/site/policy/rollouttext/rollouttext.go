@@ -12,7 +12,6 @@ import (
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
-	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/reconciler"
 )
 
@@ -149,9 +148,7 @@ func Pending(s api.PolicyStatus) string {
 	}
 	awaited := 0
 	for _, site := range s.Sites {
-		isIgnored := site.Limits.IgnoresSettings && s.Policy.Kind == policy.KindSettings ||
-			site.Limits.IgnoresWatch && s.Policy.Kind == policy.KindWatch
-		if (site.State == "issued" || site.State == "received") && site.Limits.AnswersWithin(api.AwaitedDelayMax) && !isIgnored {
+		if (site.State == "issued" || site.State == "received") && site.Limits.AnswersWithin(api.AwaitedDelayMax) {
 			awaited++
 		}
 	}

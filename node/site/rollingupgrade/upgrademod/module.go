@@ -68,6 +68,7 @@ func (m *Module) open(h *module.Host) error {
 		Dir:        m.svc.Dir,
 		Site:       m.svc,
 		Health:     m.trialHealth,
+		CheckPeers: m.tree.CheckUpgrade,
 		Logger:     m.Log.With("part", "upgrade"),
 		Confirmed:  m.mesh.EndTrial,
 		Coverage:   func(ctx context.Context) (upgrade.Coverage, error) { return ReadCoverage(ctx, m.Config.Socket()) },
@@ -115,6 +116,7 @@ func (m *Module) openService() error {
 		Reporter:  reporter,
 		Catchup:   m.Cluster.Catchup,
 		Tree:      &m.Lineage,
+		View:      m.tree.View,
 		Members: func() (list []rollingupgrade.Progress) {
 			for _, member := range m.mesh.Status().Nodes {
 				list = append(list, rollingupgrade.Progress{
@@ -143,13 +145,11 @@ func nodesToUpgrade(s api.TopologySite) (list []rollingupgrade.Progress) {
 		return nil
 	}
 	for _, m := range s.Nodes {
-		// a node of the product's first release has a remark after its version number
-		version, _, _ := strings.Cut(m.Version, " ")
 		list = append(list, rollingupgrade.Progress{
 			Site:    s.Site,
 			Node:    m.Name,
 			Alive:   m.Alive && s.CanBeAsked(), // files carry no bundles
-			Version: version,
+			Version: m.Version,
 			ByFiles: s.Limits.ByFiles,
 		})
 	}

@@ -70,7 +70,7 @@ func problems(tr i18n.Printer, s api.TopologySite, levels ...string) string {
 func healthSummary(tr i18n.Printer, sites []api.TopologySite) string {
 	states := map[string]int{}
 	for _, s := range sites {
-		states[cmp.Or(s.Health.State, api.SiteUnknown)]++ // an older node sends none
+		states[cmp.Or(s.Health.State, api.SiteUnknown)]++
 	}
 	return tr.Sprintf("health: %s", tally(tr, "%d %s", states))
 }

@@ -13,7 +13,7 @@ func TestLevelsNameTheSitesThatLackSomething(t *testing.T) {
 	root := api.TopologySite{Site: "440100", Link: "self", AbilityLevel: ability.Current}
 	root.Children = append(root.Children, api.TopologySite{Site: "440199", ThirdParty: true})
 	for i := range maxSitesNamed + 2 {
-		county := api.TopologySite{Site: fmt.Sprint(440101 + i), AbilityLevel: 6, Lacks: api.ListLacking(6)}
+		county := api.TopologySite{Site: fmt.Sprint(440101 + i), AbilityLevel: 7, Lacks: api.ListLacking(7)}
 		root.Children = append(root.Children, county)
 	}
 	var out strings.Builder
@@ -21,7 +21,7 @@ func TestLevelsNameTheSitesThatLackSomething(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"\nability level 6: 440101, 440102, 440103, 440104, 440105, 2 more\n  cannot: announce its level",
+		"\nability level 7: 440101, 440102, 440103, 440104, 440105, 2 more\n  cannot: refuse unsigned data",
 		fmt.Sprintf("\nability level %d: 1 of 9 sites\n", ability.Current),
 	} {
 		if !strings.Contains(out.String(), want) {

@@ -113,7 +113,7 @@ func (p *printer) isUnremarkable(s api.TopologySite) bool {
 	if s.Link == "unknown" {
 		return true
 	}
-	// A third-party platform counts as healthy. TooOld means that the site's release is too old to deliver its alerts.
+	// A third-party platform counts as healthy. TooOld means that the site's release is too old for this tree.
 	reportsOK := s.Health.State == api.SiteOK || s.ThirdParty
 	lacksUDP := s.Carrier == "tcp" || s.Carrier == "proxy"
 	hasProblem := lacksUDP || s.ClockSkewed || s.TooOld || s.Backlog >= normalBacklogMax ||
@@ -158,7 +158,7 @@ func notesOf(tr i18n.Printer, s api.TopologySite) (list []string) {
 			list = append(list, tr.Sprintf(format, args...))
 		}
 	}
-	addIf(s.TooOld, "too old: upgrade it, its alerts wait there")
+	addIf(s.TooOld, "too old: upgrade it")
 	addIf(s.ClockSkewed, "clock is off")
 	addIf(s.Carrier == "tcp", "over TCP")
 	addIf(s.Carrier == "proxy", "over TCP, through a proxy")

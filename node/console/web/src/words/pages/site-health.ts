@@ -98,7 +98,10 @@ export default {
           'Check the machine and its link to the parent. Alerts wait at the site',
         ],
         old_backup: ['在该站点立即备份，并安排定时备份', 'Back up the site now, and schedule its backups'],
-        old_release: ['升级该站点；告警暂存于该站点', 'Upgrade the site. Its alerts wait there'],
+        old_release: [
+          '在该站点安装新版本；被拒期间，告警暂存于该站点',
+          'Install the new release at the site. While it is refused, its alerts wait there',
+        ],
         old_rules: [
           '在顶级站点开启自动更新，或导入离线包',
           'Turn on updates at the top site, or import an offline package',
