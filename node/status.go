@@ -115,6 +115,9 @@ func (s nodeStatusAPI) describeCore() api.Status {
 		out.Revoked = fmt.Sprintf("%s does not let this node in since %s", r.By, beijing.Stamp(r.At))
 	}
 	out.ClockProblem = s.Clock.Status().Problem()
+	if err := s.tree.CheckReleasesBelow(); err != nil {
+		out.OldRelease = err.Error()
+	}
 	return out
 }
 

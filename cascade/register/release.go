@@ -58,6 +58,9 @@ func (se *session) checkChildRelease(ctx context.Context, summary *wire.Summary)
 		return nil
 	}
 	known, _ := ReadOldVersion(se.cfg.Ledger, se.peer.Site) // after an error the child counts as newly refused
+	if known == version {
+		se.committed = summary // the child keeps trying, and its counts are not urgent
+	}
 	if err := se.acceptSummary(summary); err != nil {
 		return err
 	}

@@ -37,6 +37,7 @@ type Status struct {
 	KeyProblem   string          `json:"keys,omitempty"`
 	Revoked      string          `json:"revoked,omitempty"` // which site no longer admits this node, and since when
 	ClockProblem string          `json:"clock,omitempty"`   // why deletion by age is paused
+	OldRelease   string          `json:"old_release,omitempty" doc:"the first node of this site, or site below, that is too old"`
 	Cluster      ClusterStatus   `json:"cluster"`
 	Parent       *ParentStatus   `json:"parent,omitempty"` // nil at the root of the tree
 	Capture      []CaptureStatus `json:"capture"`

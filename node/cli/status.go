@@ -157,6 +157,9 @@ func printStatus(e command.Env, w io.Writer, s api.Status) error {
 	if s.ClockProblem != "" {
 		lines = append(lines, "clock", e.Message(s.ClockProblem))
 	}
+	if s.OldRelease != "" {
+		lines = append(lines, "too old", terminal.Clean(e.Message(s.OldRelease)))
+	}
 	if s.Revoked != "" {
 		lines = append(lines, "revoked", e.Message(s.Revoked))
 	}

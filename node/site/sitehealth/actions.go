@@ -21,7 +21,6 @@ const (
 	causeBacklog     = "backlog"
 	causeFlood       = "alert_flood"
 	causeOffline     = "offline"
-	causeOldRelease  = "old_release"
 	causeClock       = "clock"
 	causeNoQuorum    = "no_quorum"
 	causeDisk        = "disk"
@@ -35,8 +34,8 @@ var explainedBy = map[string][]string{
 	causeOffline:    {causeNoQuorum, causeDisk, DiskWrites, Ledger, KeyRefused},
 	Jobs:            {causeNoQuorum, causeDisk, Ledger},
 	Followers:       {causeNoQuorum, causeDisk, Ledger},
-	PoliciesOverdue: {causeNoQuorum, causeDisk, Ledger, causeOldRelease},
-	causeBacklog:    {causeNoQuorum, Ledger, causeOldRelease},
+	PoliciesOverdue: {causeNoQuorum, causeDisk, Ledger, OldRelease},
+	causeBacklog:    {causeNoQuorum, Ledger, OldRelease},
 	NodeDown:        {causeNoQuorum},
 	BlockLists:      {Firewall},
 	causeOldBackup:  {"backup"},
@@ -127,7 +126,7 @@ func listCauses(site api.TopologySite, now time.Time) (causes []api.SiteProblem)
 	case site.IsReachable():
 		causes = append(causes, listUnreportedCauses(site, now)...)
 	case site.TooOld:
-		causes = append(causes, api.SiteProblem{ID: causeOldRelease, Level: api.SiteStuck, Since: site.Since})
+		causes = append(causes, api.SiteProblem{ID: OldRelease, Level: api.SiteStuck, Since: site.Since})
 	default:
 		causes = append(causes, api.SiteProblem{ID: causeOffline, Level: api.SiteUnknown, Since: site.Since})
 	}
@@ -149,7 +148,7 @@ func listUnreportedCauses(site api.TopologySite, now time.Time) (causes []api.Si
 	}
 	isPast := func(t time.Time, by time.Duration) bool { return !t.IsZero() && now.Sub(t) > by }
 	h := site.Health
-	addIf(site.TooOld, causeOldRelease, api.SiteStuck, time.Time{})
+	addIf(site.TooOld, OldRelease, api.SiteStuck, time.Time{})
 	addIf(site.ClockSkewed, causeClock, api.SiteDegraded, time.Time{})
 	addIf(h.NoBackup || isPast(h.LastBackup, BackupAgeMax), causeOldBackup, api.SiteWarning, h.LastBackup)
 	addIf(isPast(h.RulesIssued, RulesAgeMax), causeOldRules, api.SiteWarning, h.RulesIssued)

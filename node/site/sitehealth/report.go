@@ -30,6 +30,7 @@ const (
 	Policies        = "policies"
 	PoliciesOverdue = "policies_overdue"
 	PolicyTable     = "policy table"
+	OldRelease      = "old_release"
 )
 
 // These are the details of a Ledger problem that name its cause.

@@ -65,6 +65,7 @@ var titles = map[string]api.Wording{
 	"signatures":       {ZH: "数据签名", EN: "signatures"},
 	"topology":         {ZH: "级联关系", EN: "topology"},
 	"folders":          {ZH: "文件摆渡", EN: "link of files"},
+	OldRelease:         {ZH: "版本过旧", EN: "release too old"},
 	"parts":            {ZH: "内部服务", EN: "services"},
 	OpenFiles:          {ZH: "打开文件数", EN: "open files"},
 	Memory:             {ZH: "内存上限", EN: "memory limit"},

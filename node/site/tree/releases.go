@@ -12,7 +12,6 @@ import (
 	"fengsui/federation/link"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/ability"
-	"fengsui/node/api"
 	"fengsui/node/storage/schema"
 )
 
@@ -83,14 +82,15 @@ func (f *folders) checkSenderRelease(site identity.Site) error {
 	return err
 }
 
-// checkReleasesBelow returns an error that names the first node of this site, or site below, that is too old.
-func (t *Tree) checkReleasesBelow(view api.TopologySite) error {
+// CheckReleasesBelow returns an error that names the first node of this site, or site below, that is too old.
+func (t *Tree) CheckReleasesBelow() error {
 	if err := t.mesh.CheckNodeReleases(); err != nil {
 		return err
 	}
-	for s := range view.All() {
-		if s.TooOld {
-			return t.refuseSite(s.Site, s.OldVersion)
+	summary, _ := t.Subtree() // an unreadable ledger has its own check
+	for _, s := range summary.GetSites() {
+		if _, version := register.LevelOf(s); version != "" {
+			return t.refuseSite(s.GetSite(), version)
 		}
 	}
 	return nil
@@ -103,8 +103,7 @@ func (t *Tree) CheckUpgrade(noted ability.Level) error {
 	if previous.Can(ability.RefuseOldPeers) {
 		return nil
 	}
-	view, _ := t.View() // an unreadable ledger fails the trial by its own check
-	if err := t.checkReleasesBelow(view); err != nil {
+	if err := t.CheckReleasesBelow(); err != nil {
 		return err
 	}
 	if err := t.checkParentRelease(); err != nil {

@@ -228,11 +228,10 @@ func (t *Tree) checkTopology(context.Context) (telemetry.State, string) {
 		return telemetry.Degraded, fmt.Sprintf("%s does not answer: the line is held at %s (%s)", t.Parent().GetSite(),
 			route.Site, route.Role)
 	}
-	view, _ := t.View() // an unreadable ledger is reported elsewhere
-	if err := t.checkReleasesBelow(view); err != nil {
+	if err := t.CheckReleasesBelow(); err != nil {
 		return telemetry.Degraded, err.Error()
 	}
-	if siteNames, count := reparent.ClocksOff(view); count > 0 {
+	if siteNames, count := t.skewedClocks(); count > 0 {
 		return telemetry.Degraded, fmt.Sprintf("clocks that are off: %d (%s): is NTP running there?", count, siteNames)
 	}
 	return telemetry.OK, ""

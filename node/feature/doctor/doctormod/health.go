@@ -57,6 +57,9 @@ func (m *Module) nodeHealth(ctx context.Context) *wire.SiteHealth {
 			h.Problems = append(h.Problems, sitehealth.EncodeProblem(id, level, m.Config.Node, p))
 		}
 	}
+	if err := m.mesh.CheckNodeReleases(); err != nil {
+		addProblem(sitehealth.OldRelease, api.SiteDegraded, err.Error())
+	}
 	// refusal is the reason why the ledger accepts no writes, or nil if it does.
 	refusal := m.storage.Refusal()
 	switch {
