@@ -6,7 +6,6 @@ import (
 	"encoding/json"
 	"io/fs"
 	"os"
-	"path/filepath"
 	"slices"
 	"syscall"
 	"testing"
@@ -14,44 +13,15 @@ import (
 	"github.com/klauspost/compress/zstd"
 )
 
-// TestWriteFixtures has the earlier releases write what node/site/migrate/migratetest hands to other tests: make
-// compat-fixtures.
+// TestWriteFixtures has the last release write what node/site/migrate/migratetest hands to other tests.
 func TestWriteFixtures(t *testing.T) {
 	to := os.Getenv("COMPAT_FIXTURES")
 	if to == "" {
 		t.Skip("writes into the checkout: make compat-fixtures")
 	}
-	t.Run("0.1.0", func(t *testing.T) { writeFormat1(t, filepath.Join(to, "0.1.0.tar.zst")) })
-	t.Run("0.2.0", func(t *testing.T) {
-		writeFormat2(t, program(t, "COMPAT_SECOND"), syscall.SIGTERM, filepath.Join(to, "0.2.0.tar.zst"))
-	})
-	t.Run("0.3.0", func(t *testing.T) { // killed, so that its log has to be replayed
-		writeFormat2(t, program(t, "COMPAT_THIRD"), syscall.SIGKILL, filepath.Join(to, "0.3.0.tar.zst"))
-	})
-	t.Run("0.4.0", func(t *testing.T) {
-		writeFormat2(t, program(t, "COMPAT_FOURTH"), syscall.SIGKILL, filepath.Join(to, "0.4.0.tar.zst"))
-	})
-	t.Run("0.5.0", func(t *testing.T) {
-		writeFormat2(t, program(t, "COMPAT_FIFTH"), syscall.SIGKILL, filepath.Join(to, "0.5.0.tar.zst"))
-	})
-	t.Run("0.6.0", func(t *testing.T) {
-		writeFormat2(t, program(t, "COMPAT_SIXTH"), syscall.SIGKILL, filepath.Join(to, "0.6.0.tar.zst"))
-	})
-}
-
-func writeFormat1(t *testing.T, to string) {
-	f := buildFirstTree(t, program(t, "COMPAT_FIRST"))
-	names := []string{"waiting"}
-	for _, n := range []*node{f.province, f.city[0], f.city[2], f.county, f.county2} {
-		names = append(names, n.name, f.list(n, f.before[n]))
-	}
-	f.pack(to, names)
-}
-
-func writeFormat2(t *testing.T, program string, end syscall.Signal, to string) {
-	n := buildSite(t, program)
+	n := buildSite(t, program(t, "COMPAT_LAST"))
 	listed := n.list(n, n.start().alerts())
-	n.signal(end)
+	n.signal(syscall.SIGKILL) // so that its log has to be replayed
 	n.pack(to, []string{"site", listed, "backup", "recovery.txt", "ledger.export"})
 }
 

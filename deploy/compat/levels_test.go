@@ -11,7 +11,7 @@ import (
 	"fengsui/internal/ability"
 )
 
-const thisLevel = int(ability.Current)
+const lastLevel, thisLevel = int(ability.Minimum), int(ability.Current)
 
 type siteLevel struct {
 	Site     string
@@ -54,41 +54,13 @@ func (n *node) awaitParentLevel(want int) {
 	})
 }
 
-func TestLevelsPassThroughEarlierReleases(t *testing.T) {
-	t.Parallel()
-	fifth, sixth, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_SIXTH"), program(t, "COMPAT_CURRENT")
-	province := newTree(t).top(current, "province", "440000")
-	city := province.child(fifth, "city", "440100")
-	county := city.child(current, "county", "440106")
-	city.child(sixth, "other", "440111")
-	levels := map[string]int{"440000": thisLevel, "440100": 5, "440106": thisLevel, "440111": 6}
-	province.awaitLevels(levels)
-	province.shows("ability level 5: 440100\n  cannot: keep decisions", "topology", "show")
-	province.shows("能力级别 6：440111\n  不能：通告能力级别", "topology", "show", "--lang", "zh")
-	t.Log("\n" + province.run("topology", "show"))
-	county.awaitParentLevel(0)
-
-	upgrade(sixth, city)
-	levels["440100"] = 6
-	province.awaitLevels(levels)
-	upgrade(current, city)
-	levels["440100"] = thisLevel
-	province.awaitLevels(levels)
-	county.awaitParentLevel(thisLevel)
-
-	upgrade(sixth, city)
-	levels["440100"] = 6
-	province.awaitLevels(levels)
-	county.awaitParentLevel(0)
-}
-
 func TestASiteHasTheLevelOfItsOldestNode(t *testing.T) {
 	t.Parallel()
-	fifth, sixth, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_SIXTH"), program(t, "COMPAT_CURRENT")
+	last, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	province := newTree(t).top(current, "province", "440000")
 	first := province.child(current, "city1", "440100")
 	second := first.fellow(current, "city2", "n2")
-	third := first.fellow(fifth, "city3", "n3")
+	third := first.fellow(last, "city3", "n3")
 	county := first.child(current, "county", "440106")
 	expect := func(level int) {
 		t.Helper()
@@ -96,16 +68,15 @@ func TestASiteHasTheLevelOfItsOldestNode(t *testing.T) {
 		second.awaitLevels(map[string]int{"440100": level, "440106": thisLevel})
 		county.awaitParentLevel(level)
 	}
-	expect(5)
-	upgrade(sixth, third)
-	expect(6)
+	expect(lastLevel)
+	province.shows("ability level 7: 440100\n  cannot: refuse unsigned data", "topology", "show")
 
 	// The others remember the level of a node that is down, also after their own restart.
-	first.awaitLevels(map[string]int{"440100": 6, "440106": thisLevel})
+	first.awaitLevels(map[string]int{"440100": lastLevel, "440106": thisLevel})
 	stop(third, first, second)
 	first.start()
 	second.start()
-	expect(6)
+	expect(lastLevel)
 
 	upgrade(current, third)
 	expect(thisLevel)
@@ -116,7 +87,7 @@ func TestASiteHasTheLevelOfItsOldestNode(t *testing.T) {
 
 func TestLevelsTravelInFiles(t *testing.T) {
 	t.Parallel()
-	sixth, current := program(t, "COMPAT_SIXTH"), program(t, "COMPAT_CURRENT")
+	last, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	city := newTree(t).node(current, "city")
 	up, down := filepath.Join(city.dir, "up"), filepath.Join(city.dir, "down")
 	city.check(os.Mkdir(up, 0o700))
@@ -128,13 +99,12 @@ func TestLevelsTravelInFiles(t *testing.T) {
 	city.awaitLevels(map[string]int{"440100": thisLevel, "440106": thisLevel})
 	county.awaitParentLevel(thisLevel)
 
-	upgrade(sixth, city)
-	county.awaitParentLevel(0)
+	upgrade(last, city)
+	county.awaitParentLevel(lastLevel)
 
-	// Release 0.6.0 passes over the levels in a file, and takes the rest.
-	upgrade(sixth, county)
+	upgrade(last, county)
 	upgrade(current, city)
-	city.awaitLevels(map[string]int{"440100": thisLevel, "440106": 6})
+	city.awaitLevels(map[string]int{"440100": thisLevel, "440106": lastLevel})
 	city.run("policy", "issue", "ruleset", "base", city.write("base.rules", rules))
 	county.replay("--wait")
 	city.holds(1)

@@ -38,15 +38,14 @@ func TestEveryCommandTellsTheTruthAboutLimitedCounties(t *testing.T) {
 	weekly := city.childByFiles("weekly", limitedsitestest.Weekly, "--set", "folders.silence=192h",
 		"--set", "folders.from_parent="+filepath.Join(province.dir, "down", limitedsitestest.Weekly))
 	nonBlocking := city.child(current, "non-blocking", limitedsitestest.NonBlocking)
-	earlier := city.child(program(t, "COMPAT_FOURTH"), "earlier", limitedsitestest.Earlier)
 
 	nonBlocking.run("enforce", "method", "none", "--yes")
-	for _, county := range []*node{offline, oneWay, weekly, nonBlocking, earlier} {
+	for _, county := range []*node{offline, oneWay, weekly, nonBlocking} {
 		county.run("policy", "issue", "ruleset", "base", county.write("base.rules", trojanRule))
 		county.infectHost("10.1.0.1")
 	}
 	counties := []string{
-		limitedsitestest.Offline, limitedsitestest.OneWay, limitedsitestest.Weekly, limitedsitestest.NonBlocking, limitedsitestest.Earlier,
+		limitedsitestest.Offline, limitedsitestest.OneWay, limitedsitestest.Weekly, limitedsitestest.NonBlocking,
 	}
 	for _, site := range counties {
 		province.awaitHosts(site, "10.1.0.1 open")

@@ -5,28 +5,9 @@ import (
 	"testing"
 )
 
-// runWithFormat2Releases runs a test with each release that has today's data format. The runs mostly wait, so they go
-// side by side.
-func runWithFormat2Releases(t *testing.T, test func(t *testing.T, earlier, current string)) {
-	current := program(t, "COMPAT_CURRENT")
-	variables := map[string]string{
-		"0.2.0": "COMPAT_SECOND", "0.3.0": "COMPAT_THIRD", "0.4.0": "COMPAT_FOURTH", "0.5.0": "COMPAT_FIFTH",
-		"0.6.0": "COMPAT_SIXTH",
-	}
-	for number, variable := range variables {
-		t.Run(number, func(t *testing.T) {
-			t.Parallel()
-			test(t, program(t, variable), current)
-		})
-	}
-}
-
-func TestEarlierReleasesWorkBesideThisOne(t *testing.T) {
-	runWithFormat2Releases(t, testMixedTree)
-}
-
-func testMixedTree(t *testing.T, earlier, current string) {
-	earlierHasVerdicts := earlier != program(t, "COMPAT_SECOND") && earlier != program(t, "COMPAT_THIRD")
+func TestTheLastReleaseWorksBesideThisOne(t *testing.T) {
+	t.Parallel()
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	for name, programs := range map[string][2]string{
 		"old province": {earlier, current},
 		"new province": {current, earlier},
@@ -41,14 +22,7 @@ func testMixedTree(t *testing.T, earlier, current string) {
 			// A site's leader makes its verdicts, so the city's second node joins afterwards.
 			city.infectHost(cityHost)
 			county.infectHost(countyHost)
-			switch {
-			case earlierHasVerdicts:
-				checkVerdictsAtEverySite(province, city, county)
-			case a == current:
-				checkVerdictsAcrossOldCity(province, city, county)
-			default:
-				checkVerdictsAtNewCity(province, city, county)
-			}
+			checkVerdictsAtEverySite(province, city, county)
 
 			city2 := city.fellow(a, "city2", "n2")
 			county.replay("--wait")
@@ -69,24 +43,14 @@ func testMixedTree(t *testing.T, earlier, current string) {
 			for _, n := range []*node{province, city, city2} {
 				n.holds(3)
 			}
-
-			// An upgraded node shows the verdicts and decisions that it has stored without knowing them. The upgraded
-			// county's own verdict replaces the derived one.
-			if a == current || earlierHasVerdicts {
-				city.awaitHosts("440106", countyHost+" contained")
-			} else {
-				province.awaitHosts("440100", cityHost+" contained")
-				province.awaitHosts("440106", countyHost+" cleaned")
-			}
+			city.awaitHosts("440106", countyHost+" contained")
 		})
 	}
 }
 
 func TestBackupsAndExportsOpenInBothDirections(t *testing.T) {
-	runWithFormat2Releases(t, testBackupsAndExports)
-}
-
-func testBackupsAndExports(t *testing.T, earlier, current string) {
+	t.Parallel()
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	for _, programs := range [][2]string{{earlier, current}, {current, earlier}} {
 		n := buildSite(t, programs[0])
 		restored := n.node(programs[1], "restored")
@@ -115,11 +79,8 @@ func buildSite(t *testing.T, program string) *node {
 }
 
 func TestBackupsAtAParentOfTheOtherRelease(t *testing.T) {
-	runWithFormat2Releases(t, testBackupsAtParent)
-}
-
-func testBackupsAtParent(t *testing.T, earlier, current string) {
-	second := program(t, "COMPAT_SECOND") // its backups have no files, and only later releases say so
+	t.Parallel()
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	for _, programs := range [][2]string{{earlier, current}, {current, earlier}} {
 		city := newTree(t).top(programs[0], "city", "440100")
 		city.write("token", city.run("site", "invite", "440106", "--approve"))
@@ -135,8 +96,7 @@ func testBackupsAtParent(t *testing.T, earlier, current string) {
 			args := restored.initArgs("--from", "city/backups/440106", "--key", "recovery.txt", "--site", "440106",
 				"--node", "n2")
 			args[1] = "restore"
-			if out := restored.run(args...); strings.Contains(out,
-				"- files:") != (program != second && programs[1] == second) {
+			if out := restored.run(args...); strings.Contains(out, "- files:") {
 				t.Errorf("%s: %s", name, out)
 			}
 			if out := restored.start().run("user", "list"); !strings.Contains(out, "duty1") {

@@ -64,7 +64,7 @@ func TestOrdersHoldThroughAnUpgradeInEitherSequence(t *testing.T) {
 	for name, isCityFirst := range map[string]bool{"the city first": true, "the county first": false} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			testOrdersThroughUpgrade(t, program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT"), isCityFirst)
+			testOrdersThroughUpgrade(t, program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT"), isCityFirst)
 		})
 	}
 }
@@ -145,7 +145,7 @@ func (n *node) issueRefusedVersions(name string, sid int) {
 
 func TestASiteOfBothReleasesDoesNotDiverge(t *testing.T) {
 	t.Parallel()
-	earlier, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT")
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	upgraded := newTree(t).top(current, "upgraded", "440106")
 	upgraded.run("policy", "issue", "ruleset", "base", upgraded.write("base.rules", rules))
 	upgraded.blockOnDevice()
@@ -174,10 +174,10 @@ func TestASiteOfBothReleasesDoesNotDiverge(t *testing.T) {
 	})
 }
 
-func TestOrdersWithoutAnAlertHoldWhileAnEarlierReleaseLeads(t *testing.T) {
+func TestOrdersWithoutAnAlertHoldWhileTheLastReleaseLeads(t *testing.T) {
 	t.Parallel()
 	const onAlert, first, second = "198.51.100.1", "203.0.113.8", "203.0.113.9"
-	earlier, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT")
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	leader := newTree(t).top(earlier, "leader", "440106")
 	leader.run("policy", "issue", "ruleset", "base", leader.write("base.rules", rules))
 	leader.blockOnDevice()
@@ -220,49 +220,45 @@ func (n *node) awaitKernelBlocks(want ...string) {
 	})
 }
 
-func TestACountyOfAnEarlierReleaseGetsEveryOrder(t *testing.T) {
+func TestACountyOfTheLastReleaseGetsEveryOrder(t *testing.T) {
 	testenv.Root(t)
-	for _, release := range []string{"COMPAT_FIFTH", "COMPAT_SIXTH"} {
-		t.Run(release, func(t *testing.T) {
-			t.Parallel()
-			current := program(t, "COMPAT_CURRENT")
-			city := newTree(t).top(current, "city", "440100")
-			county := city.child(program(t, release), "county", "440106")
-			county.blockInPrivateKernel()
-			city.run("enforce", "method", "none", "--yes")
-			// These are enough to fill the list of the newest orders twice, and move on to a page.
-			var singles []string
-			for i := range 230 {
-				singles = append(singles, fmt.Sprintf("198.18.%d.%d", i/100, i%100*2+1))
-				body := fmt.Sprintf(`{"action":"block","target":%q,"sites":["all"],"for_ns":%d,"reason":"notice"}`, singles[i], time.Hour)
-				if code, answer := city.call("POST", "/api/v1/orders", body); code != http.StatusOK {
-					t.Fatalf("order %d: got %d %v, want it stored", i, code, answer)
-				}
-			}
-			city.run("block", "198.51.100.0/30", "203.0.113.1", "203.0.113.3", "2001:db8:1::/64", "--site", "440106", "--reason", "notice")
-			county.awaitKernelBlocks(append(singles, "198.51.100.0/30", "203.0.113.1", "203.0.113.3", "2001:db8:1::/64")...)
-			for _, address := range []string{singles[0], "198.51.100.2"} {
-				city.shows(`"in_force":1,"pending":0`, "enforce", "list", address, "--json")
-			}
-
-			for _, address := range []string{singles[0], "198.51.100.3", "203.0.113.1"} {
-				city.run("enforce", "lift", address)
-			}
-			rest := append(singles[1:], "198.51.100.0/31", "198.51.100.2", "203.0.113.3", "2001:db8:1::/64")
-			county.awaitKernelBlocks(rest...)
-			upgrade(current, county)
-			county.awaitKernelBlocks(rest...)
-			county.shows("of 230", "enforce", "list", "--limit", "1")
-			county.checkNothingRefused()
-		})
+	t.Parallel()
+	current := program(t, "COMPAT_CURRENT")
+	city := newTree(t).top(current, "city", "440100")
+	county := city.child(program(t, "COMPAT_LAST"), "county", "440106")
+	county.blockInPrivateKernel()
+	city.run("enforce", "method", "none", "--yes")
+	// These are enough to fill the list of the newest orders twice, and move on to a page.
+	var singles []string
+	for i := range 230 {
+		singles = append(singles, fmt.Sprintf("198.18.%d.%d", i/100, i%100*2+1))
+		body := fmt.Sprintf(`{"action":"block","target":%q,"sites":["all"],"for_ns":%d,"reason":"notice"}`, singles[i], time.Hour)
+		if code, answer := city.call("POST", "/api/v1/orders", body); code != http.StatusOK {
+			t.Fatalf("order %d: got %d %v, want it stored", i, code, answer)
+		}
 	}
+	city.run("block", "198.51.100.0/30", "203.0.113.1", "203.0.113.3", "2001:db8:1::/64", "--site", "440106", "--reason", "notice")
+	county.awaitKernelBlocks(append(singles, "198.51.100.0/30", "203.0.113.1", "203.0.113.3", "2001:db8:1::/64")...)
+	for _, address := range []string{singles[0], "198.51.100.2"} {
+		city.shows(`"in_force":1,"pending":0`, "enforce", "list", address, "--json")
+	}
+
+	for _, address := range []string{singles[0], "198.51.100.3", "203.0.113.1"} {
+		city.run("enforce", "lift", address)
+	}
+	rest := append(singles[1:], "198.51.100.0/31", "198.51.100.2", "203.0.113.3", "2001:db8:1::/64")
+	county.awaitKernelBlocks(rest...)
+	upgrade(current, county)
+	county.awaitKernelBlocks(rest...)
+	county.shows("of 230", "enforce", "list", "--limit", "1")
+	county.checkNothingRefused()
 }
 
-func TestOrdersAndListsOfTheSixthReleaseHoldAfterTheUpgrade(t *testing.T) {
+func TestOrdersAndListsOfTheLastReleaseHoldAfterTheUpgrade(t *testing.T) {
 	t.Parallel()
 	const onAlert, extended, lifted, excluded = "198.51.100.1", "203.0.113.1", "203.0.113.2", "203.0.113.3"
 	const listed, onDevice = "203.0.113.4", "203.0.113.5"
-	earlier, current := program(t, "COMPAT_SIXTH"), program(t, "COMPAT_CURRENT")
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	city := newTree(t).top(earlier, "city", "440100")
 	county := city.child(earlier, "county", "440106")
 	city.run("policy", "issue", "ruleset", "base", city.write("base.rules", rules))
@@ -292,10 +288,10 @@ func TestOrdersAndListsOfTheSixthReleaseHoldAfterTheUpgrade(t *testing.T) {
 	county.shows("(undone)", "triage", "show", county.findGroup(onAlert))
 }
 
-func TestAnOrderOnSeveralAddressesHoldsWhileTheSixthReleaseLeads(t *testing.T) {
+func TestAnOrderOnSeveralAddressesHoldsWhileTheLastReleaseLeads(t *testing.T) {
 	t.Parallel()
 	const single, first, second = "203.0.113.7", "203.0.113.8", "203.0.113.9"
-	leader := newTree(t).top(program(t, "COMPAT_SIXTH"), "leader", "440106")
+	leader := newTree(t).top(program(t, "COMPAT_LAST"), "leader", "440106")
 	leader.blockOnDevice()
 	upgraded := leader.fellow(program(t, "COMPAT_CURRENT"), "upgraded", "n2")
 	upgraded.shows("border", "enforce", "method")
@@ -305,4 +301,35 @@ func TestAnOrderOnSeveralAddressesHoldsWhileTheSixthReleaseLeads(t *testing.T) {
 	leader.awaitDeviceBlocks(single, first, second)
 	upgraded.run("enforce", "lift", first)
 	leader.awaitDeviceBlocks(single, second)
+}
+
+func TestTheMirroredListsOfTheLastReleaseAreEmptied(t *testing.T) {
+	t.Parallel()
+	const single, first, second = "203.0.113.7", "203.0.113.8", "203.0.113.9"
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
+	city := newTree(t).top(earlier, "city", "440100")
+	county := city.child(earlier, "county", "440106")
+	county.blockOnDevice()
+	city.run("enforce", "method", "none", "--yes")
+	city.run("block", single, "--site", "440106", "--reason", "notice")
+	city.run("block", first, second, "--site", "440106", "--reason", "notice")
+	county.awaitDeviceBlocks(single, first, second)
+	city.shows(single, "policy", "show", "blocklist", "triage-440106-orders")
+	city.shows(first, "policy", "show", "blocklist", "triage-440106-addresses")
+
+	upgrade(current, city)
+	city.shows(first, "policy", "show", "blocklist", "triage-440106")
+	for _, name := range []string{"triage-440106-orders", "triage-440106-addresses"} {
+		county.until(func() string {
+			if got := county.run("policy", "show", "blocklist", name, "--issuer", "440100"); strings.Contains(got, "203.0.113.") {
+				return fmt.Sprintf("%s is %q, want no address", name, got)
+			}
+			return ""
+		})
+	}
+	follower := city.fellow(earlier, "follower", "n2")
+	follower.shows(single, "enforce", "list")
+	follower.run("enforce", "lift", first, "--site", "440106")
+	county.awaitDeviceBlocks(single, second)
+	county.checkNothingRefused()
 }

@@ -29,7 +29,6 @@ func (n *node) askLedgerQuestions() (answers []string) {
 		if body[question.field] == nil {
 			n.Fatalf("%s: %s = %d %v, want the field %s", n.name, question.path, status, body, question.field)
 		}
-		removeAddedFields(body[question.field])
 		text, err := json.Marshal(body[question.field])
 		n.check(err)
 		answers = append(answers, string(text))
@@ -37,21 +36,11 @@ func (n *node) askLedgerQuestions() (answers []string) {
 	return answers
 }
 
-// removeAddedFields removes from the rows of a list the fields that release 0.6.0 does not have.
-func removeAddedFields(answer any) {
-	rows, _ := answer.([]any)
-	for _, row := range rows {
-		if fields, ok := row.(map[string]any); ok {
-			delete(fields, "uncovered")
-		}
-	}
-}
-
-func TestListsVerdictsAndStatisticsEqualThoseOfTheSixthRelease(t *testing.T) {
+func TestListsVerdictsAndStatisticsEqualThoseOfTheLastRelease(t *testing.T) {
 	t.Parallel()
-	sixth := program(t, "COMPAT_SIXTH")
-	city := newTree(t).top(sixth, "city", "440100")
-	county := city.child(sixth, "county", "440106")
+	last := program(t, "COMPAT_LAST")
+	city := newTree(t).top(last, "city", "440100")
+	county := city.child(last, "county", "440106")
 	city.run("policy", "issue", "ruleset", "base", city.write("base.rules", rules+trojanRule))
 	county.replay("--wait")
 	county.infectHost(countyHost)
@@ -63,7 +52,7 @@ func TestListsVerdictsAndStatisticsEqualThoseOfTheSixthRelease(t *testing.T) {
 	for _, n := range []*node{county, city} {
 		// The earlier release may still add to a verdict, so each attempt asks both releases anew.
 		n.until(func() string {
-			upgrade(sixth, n)
+			upgrade(last, n)
 			want := n.askLedgerQuestions()
 			upgrade(program(t, "COMPAT_CURRENT"), n)
 			got := n.askLedgerQuestions()

@@ -25,7 +25,7 @@ func (n *node) awaitMatches(want int, search ...string) {
 }
 
 func TestSearchesKeepTheirMeaningBetweenReleases(t *testing.T) {
-	earlier, current := program(t, "COMPAT_FIFTH"), program(t, "COMPAT_CURRENT")
+	earlier, current := program(t, "COMPAT_LAST"), program(t, "COMPAT_CURRENT")
 	province := newTree(t).top(earlier, "province", "440000")
 	city := province.child(current, "city", "440100")
 	county := city.child(earlier, "county", "440106")
@@ -35,7 +35,7 @@ func TestSearchesKeepTheirMeaningBetweenReleases(t *testing.T) {
 	province.holds(2)
 
 	for search, want := range map[string]int{
-		"ARK severity=1": burst, "marker not dest_port=9999": burst, "marker destination.port = 9998 _time:1h": burst,
+		"marker severity=1": burst, "marker not dest_port=9999": burst, "marker destination.port = 9998 _time:1h": burst,
 		"消息：marker ｜ stats by (目的端口) count()": 2,
 	} {
 		province.awaitMatches(want, search)
@@ -49,10 +49,15 @@ func TestSearchesKeepTheirMeaningBetweenReleases(t *testing.T) {
 	}
 	city.awaitMatches(burst, "store:alerts marker dest_port=9998", "--in", "all")
 	province.awaitMatches(2*burst, "store:alerts marker", "--in", "all")
-	city.shows(`"code":"fewer_fields","term":"440106"`, "query", "marker severity=1", "--scope", "subtree", "--json")
-	for _, search := range []string{"message:marker severity=1", "severity=1 | stats count()"} {
-		city.shows(`"code":"old_site","site":"440106"`, "query", search, "--scope", "subtree", "--json")
+	for _, n := range []*node{province, city} {
+		n.awaitMatches(burst, "message:marker severity=1")
 	}
+	// Each site must get a long list of short names as it was typed.
+	addresses := []string{"ip=10.0.0.1"}
+	for i := range 199 {
+		addresses = append(addresses, fmt.Sprint("ip=10.0.1.", i))
+	}
+	city.awaitMatches(2*burst, "marker ("+strings.Join(addresses, " or ")+")")
 
 	saved := []string{"ark", "marker", "ark severity=1", "marker not severe"}
 	before := map[string]string{}

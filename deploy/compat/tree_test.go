@@ -37,7 +37,7 @@ func program(t *testing.T, name string) string {
 	t.Helper()
 	path := os.Getenv(name)
 	if path == "" {
-		t.Skip("needs the programs of earlier releases: make compat")
+		t.Skip("needs the programs of other releases: make compat compat-refused")
 	}
 	return path
 }

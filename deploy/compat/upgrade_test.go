@@ -8,36 +8,6 @@ import (
 	"testing"
 )
 
-// bundleSet holds the programs of the releases that can run bundles, and a signed bundle of each.
-type bundleSet struct {
-	third, fourth, fifth, sixth, current     string
-	secondBundle, thirdBundle, currentBundle string
-	currentVersion                           string
-	trustKey                                 string // the setting that lets a node run the bundles
-}
-
-func makeBundles(t *testing.T) bundleSet {
-	set := bundleSet{
-		third:   program(t, "COMPAT_THIRD"),
-		fourth:  program(t, "COMPAT_FOURTH"),
-		fifth:   program(t, "COMPAT_FIFTH"),
-		sixth:   program(t, "COMPAT_SIXTH"),
-		current: program(t, "COMPAT_CURRENT"),
-	}
-	signer := newTree(t).node(set.current, "signer")
-	set.currentVersion = strings.Fields(signer.run("version"))[1]
-	set.trustKey = "upgrade.keys=" + strings.TrimSpace(signer.run("bundle", "key", "release.key"))
-	pack := func(program, version string) string {
-		signer.run("bundle", "make", "--key", "release.key", "--program", program, "--version", version,
-			"--out", version)
-		return filepath.Join(signer.dir, version)
-	}
-	set.secondBundle = pack(program(t, "COMPAT_SECOND"), "e345e9c0")
-	set.thirdBundle = pack(set.third, "251b8763")
-	set.currentBundle = pack(set.current, set.currentVersion)
-	return set
-}
-
 // startSite starts a site of one node, and writes its recovery key to recovery.txt.
 func (b bundleSet) startSite(t *testing.T, program string) *node {
 	n := newTree(t).node(program, "site")
@@ -48,7 +18,7 @@ func (b bundleSet) startSite(t *testing.T, program string) *node {
 	return n
 }
 
-// startMonitoringSite starts a site with built-in rules and a stored input. Release 0.2.0 knows neither.
+// startMonitoringSite starts a site with built-in rules and a stored input.
 func (b bundleSet) startMonitoringSite(t *testing.T, program string) *node {
 	n := b.startSite(t, program)
 	port, err := net.ListenPacket("udp", "127.0.0.1:0")
@@ -88,15 +58,33 @@ func (n *node) readMonitoring() (m monitoring) {
 	return m
 }
 
+// bundleSet holds the two programs, and a signed bundle of each.
+type bundleSet struct {
+	last, current               string
+	lastBundle, currentBundle   string
+	lastVersion, currentVersion string
+	trustKey                    string // the setting that lets a node run the bundles
+}
+
+func makeBundles(t *testing.T) bundleSet {
+	set := bundleSet{last: program(t, "COMPAT_LAST"), current: program(t, "COMPAT_CURRENT")}
+	signer := newTree(t).node(set.current, "signer")
+	set.trustKey = "upgrade.keys=" + strings.TrimSpace(signer.run("bundle", "key", "release.key"))
+	pack := func(program string) (bundle, version string) {
+		version = strings.Fields(signer.node(program, "version").run("version"))[1]
+		signer.run("bundle", "make", "--key", "release.key", "--program", program, "--version", version, "--out", version)
+		return filepath.Join(signer.dir, version), version
+	}
+	set.lastBundle, set.lastVersion = pack(set.last)
+	set.currentBundle, set.currentVersion = pack(set.current)
+	return set
+}
+
 func TestUpgradesByBundle(t *testing.T) {
 	bundles := makeBundles(t)
 	for name, test := range map[string]func(*testing.T){
-		"downgrade":     bundles.testDowngrade,
-		"older package": bundles.testTrialsUnderOlderPackage,
-		"from 0.4.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.fourth) },
-		"from 0.5.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.fifth) },
-		"from 0.6.0":    func(t *testing.T) { bundles.testUpgradeFrom(t, bundles.sixth) },
-		"old order":     bundles.testOldOrder,
+		"there and back": bundles.testUpgradeAndDowngrade,
+		"old order":      bundles.testOldOrder,
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
@@ -105,45 +93,23 @@ func TestUpgradesByBundle(t *testing.T) {
 	}
 }
 
-// checkDowngradeIsStopped tries to take a monitoring site that runs this version back to 0.2.0.
-func (b bundleSet) checkDowngradeIsStopped(n *node) {
-	before := n.readMonitoring()
-	n.wantText(n.orderUpgrade(b.secondBundle), "0.2.0 (e345e9c0) is older than "+b.currentVersion, "add --older")
-	n.wantText(n.orderUpgrade(b.secondBundle, "--older"),
-		"back on "+b.currentVersion, "lost sources or rules: input devices", "→ 0", "it has failed")
-	after := n.readMonitoring()
-	if after != before || after.Detection.Signatures == 0 {
-		n.Errorf("the node was %+v, and is %+v", before, after)
+func (b bundleSet) testUpgradeAndDowngrade(t *testing.T) {
+	n := b.startMonitoringSite(t, b.last)
+	county := n.child(b.last, "county", "440106", "--set", b.trustKey)
+	county.awaitParentLevel(lastLevel)
+	n.awaitLevels(map[string]int{"440100": lastLevel, "440106": lastLevel})
+	n.wantText(n.orderUpgrade(b.currentBundle, "--scope", "subtree"), "done   runs "+b.currentVersion)
+	n.awaitLevels(map[string]int{"440100": thisLevel, "440106": thisLevel})
+	if after := n.readMonitoring(); after.Version != b.currentVersion || after.Detection.Signatures == 0 {
+		t.Errorf("after the upgrade the node is %+v, want its rules under %s", after, b.currentVersion)
 	}
-}
-
-func (b bundleSet) testDowngrade(t *testing.T) {
-	n := b.startMonitoringSite(t, b.current)
-	b.checkDowngradeIsStopped(n)
-
-	// A child that runs 0.3.0 cannot tell a downgrade, so the site that gives the order does.
-	n.child(b.third, "county", "440106", "--set", b.trustKey)
-	n.shows("251b8763", "topology", "show", "--json")
-	n.wantText(n.orderUpgrade(b.secondBundle, "--site", "440106"), "older than 0.3.0 (251b8763), which runs on 440106/")
-
-	n.wantText(n.orderUpgrade(b.thirdBundle, "--older"), "done   runs 251b8763")
-}
-
-// The installed 0.3.0 does not compare sources and rules, so the program of the bundle has to.
-func (b bundleSet) testTrialsUnderOlderPackage(t *testing.T) {
-	n := b.startMonitoringSite(t, b.third)
-	n.wantText(n.orderUpgrade(b.currentBundle), "done   runs "+b.currentVersion)
-	b.checkDowngradeIsStopped(n)
-}
-
-func (b bundleSet) testUpgradeFrom(t *testing.T, installed string) {
-	n := b.startMonitoringSite(t, installed)
-	n.wantText(n.orderUpgrade(b.currentBundle), "done   runs "+b.currentVersion)
+	n.wantText(n.orderUpgrade(b.lastBundle), b.lastVersion+" is older than "+b.currentVersion, "add --older")
+	n.wantText(n.orderUpgrade(b.lastBundle, "--older"), "done   runs "+b.lastVersion)
 }
 
 func (b bundleSet) testOldOrder(t *testing.T) {
-	n := b.startSite(t, b.third)
-	n.wantText(n.orderUpgrade(b.secondBundle), "done   runs e345e9c0")
+	n := b.startSite(t, b.last)
+	n.wantText(n.orderUpgrade(b.lastBundle), "done   runs "+b.lastVersion)
 	n.run("node", "backup", "--to", here+"backup")
 	overtaken := "overtaken  runs " + b.currentVersion
 
@@ -157,5 +123,5 @@ func (b bundleSet) testOldOrder(t *testing.T) {
 	args[1] = "restore"
 	restored.run(args...)
 	restored.start().shows(overtaken, "upgrade", "status")
-	restored.wantText(restored.orderUpgrade(b.thirdBundle, "--older"), "done   runs 251b8763") // a new order counts
+	restored.wantText(restored.orderUpgrade(b.lastBundle, "--older"), "done   runs "+b.lastVersion) // a new order counts
 }

@@ -13,7 +13,7 @@ import (
 	"fengsui/capture/packettest"
 )
 
-// trojanRule does not say what it proves, like the rules that earlier releases were given.
+// trojanRule does not say what it proves, like most public rules.
 const trojanRule = `alert udp $HOME_NET any -> $EXTERNAL_NET 4444 (msg:"ET MALWARE Example RAT CnC Checkin"; ` +
 	`content:"check-in"; classtype:command-and-control; priority:1; sid:1000003; rev:1;)
 `
@@ -61,19 +61,7 @@ func (n *node) awaitHosts(site string, want ...string) {
 // These hosts are infected in a mixed tree.
 const cityHost, countyHost = "10.0.0.10", "10.0.0.6"
 
-// checkVerdictsAcrossOldCity passes a verdict and decisions through a city that knows neither.
-func checkVerdictsAcrossOldCity(province, city, county *node) {
-	province.awaitHosts("440100", cityHost+" open derived")
-	province.awaitHosts("440106", countyHost+" open")
-	province.run("compromised", "act", "clean", countyHost)
-	county.awaitHosts("440106", countyHost+" cleaned")
-	county.run("compromised", "act", "reopen", countyHost)
-	county.run("compromised", "act", "contain", countyHost)
-	province.awaitHosts("440106", countyHost+" contained")
-	city.checkNothingRefused()
-}
-
-// checkVerdictsAtEverySite passes verdicts and decisions through a tree whose releases all know them.
+// checkVerdictsAtEverySite passes verdicts and decisions through a tree.
 func checkVerdictsAtEverySite(province, city, county *node) {
 	province.awaitHosts("440100", cityHost+" open")
 	province.awaitHosts("440106", countyHost+" open")
@@ -83,19 +71,6 @@ func checkVerdictsAtEverySite(province, city, county *node) {
 	county.run("compromised", "act", "contain", countyHost)
 	for _, n := range []*node{province, city, county} {
 		n.awaitHosts("440106", countyHost+" contained")
-		n.checkNothingRefused()
-	}
-}
-
-// checkVerdictsAtNewCity has a city decide on its own host and on a derived one, between sites of an earlier release.
-func checkVerdictsAtNewCity(province, city, county *node) {
-	city.awaitHosts("440100", cityHost+" open")
-	city.awaitHosts("440106", countyHost+" open derived")
-	city.run("compromised", "act", "contain", cityHost)
-	// Cleaning also closes the host's alert group. That act follows the unknown ones on the same stream.
-	city.run("compromised", "act", "clean", countyHost)
-	for _, n := range []*node{province, county} {
-		n.shows("1000003", "triage", "list", "--state", "done", "--json")
 		n.checkNothingRefused()
 	}
 }
@@ -110,9 +85,8 @@ func (n *node) checkNothingRefused() {
 		c := check.(object)
 		statuses[c["name"].(string)] = c["status"]
 	}
-	// "shelves" is the observation store. Release 0.2.0 has no signatures to check.
-	signatures, hasSignatures := statuses["signatures"]
-	if statuses["shelves"] != "ok" || hasSignatures && signatures != "ok" {
+	// "shelves" is the observation store.
+	if statuses["shelves"] != "ok" || statuses["signatures"] != "ok" {
 		n.Errorf("%s has refused data: %v", n.name, checks)
 	}
 	log, err := os.ReadFile(n.path() + ".log")

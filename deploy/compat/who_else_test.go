@@ -10,14 +10,13 @@ import (
 	"fengsui/internal/intrusiontest"
 )
 
-func TestEarlierCountiesAreSearchedOrNamed(t *testing.T) {
+func TestACountyOfTheLastReleaseIsSearchedForTheTracesOfAnIntrusion(t *testing.T) {
 	t.Parallel()
 	city := newTree(t).top(program(t, "COMPAT_CURRENT"), "city", "440100")
-	fifth := city.child(program(t, "COMPAT_FIFTH"), "fifth", "440106")
-	city.child(program(t, "COMPAT_THIRD"), "third", "440111") // it computes no statistics for other sites
+	county := city.child(program(t, "COMPAT_LAST"), "county", "440106")
 
 	start, _ := intrusiontest.County(2).StartImplant(3).Write(time.Now(), "" /* without */)
-	fifth.sendLogs(string(start))
+	county.sendLogs(string(start))
 	city.shows("viewer.exe", "query", "viewer", "--in", "logs", "--scope", "440106", "--json")
 	phishing, _ := intrusiontest.County(1).PhishPC(7).Write(time.Now(), "" /* without */)
 	city.sendLogs(string(phishing))
@@ -34,7 +33,7 @@ func TestEarlierCountiesAreSearchedOrNamed(t *testing.T) {
 		city.check(json.Unmarshal([]byte(city.run("compromised", "show", "c1-pc07", "--json")), &story))
 		isNamed := false
 		for _, searched := range story.WhoElse {
-			if fmt.Sprint(searched.Prevalence.NotSearched) != "[440111]" {
+			if len(searched.Prevalence.NotSearched) > 0 {
 				continue
 			}
 			for _, host := range searched.Prevalence.Matches {
@@ -42,9 +41,9 @@ func TestEarlierCountiesAreSearchedOrNamed(t *testing.T) {
 			}
 		}
 		if !isNamed {
-			return fmt.Sprintf("got %+v, want c2-pc03 of 440106, and only 440111 not searched", story.WhoElse)
+			return fmt.Sprintf("got %+v, want c2-pc03 of 440106, and every site searched", story.WhoElse)
 		}
 		return ""
 	})
-	fifth.checkNothingRefused()
+	county.checkNothingRefused()
 }

@@ -41,7 +41,7 @@ func newRoomWithCheckout(t *testing.T) *room {
 	r := newRoom(t, needs(t, "E2E_TREE"))
 	r.cable()
 	r.host(`mkdir "$USB/fengsui"; install -D "$E2E_BINARY" "$USB/fengsui/bin/fengsui"
-		cp -r --parents Makefile LICENSE NOTICE deploy/{compiler.mk,deploy.mk,make,release,upgrade/PREVIOUS} "$USB/fengsui"`)
+		cp -r --parents Makefile LICENSE NOTICE deploy/{compiler.mk,deploy.mk,make,release} "$USB/fengsui"`)
 	r.expect("a", `useradd -m -s /bin/bash li; cp -r /mnt/usb/fengsui /home/li; chown -R li: /home/li
 		echo 'li ALL=(ALL) NOPASSWD: ALL' >/etc/sudoers.d/li; echo "127.0.0.1 $(hostname)" >>/etc/hosts`)
 	return r

@@ -49,9 +49,9 @@ bench-county: build ## what a whole county costs with BENCH_RULES, 48 alerts and
 bench-county-report: ## time the monthly report of a county with 145 002 attackers, and check that the node stays under 1 GB
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkBusyCounty$$' -benchtime 3x -timeout 30m -v ./node/internal/integration
 
-bench-demo: build $(RELEASES_DIR)/$(COMPAT_FIRST_COMMIT)/fengsui ## an alert from county to province in the demo, beside the first release; ROUNDS (5)
+bench-demo: build $(LAST_RELEASE) ## an alert from county to province in the demo, beside the last release; ROUNDS (5)
 	@grep -m1 'model name' /proc/cpuinfo || true
-	deploy/bench-demo bin/fengsui $(RELEASES_DIR)/$(COMPAT_FIRST_COMMIT)/fengsui $(ROUNDS)
+	deploy/bench-demo bin/fengsui $(LAST_RELEASE) $(ROUNDS)
 
 FACT_EVENTS ?= 100000000
 FACT_DIR ?= $(CURDIR)/.cache/facts-$(FACT_EVENTS)

@@ -1,8 +1,6 @@
 # The end-to-end tests. make e2e NAME=x runs the rule e2e-x, and make e2e lists the descriptions.
 ON_MACHINES = E2E_BINARY=$(CURDIR)/bin/fengsui E2E_AGENT=$(CURDIR)/bin/fengsui-agent $(AS_SHIPPED) ./deploy/e2e -count 1 -timeout 30m
 TREE := $(CURDIR)/.cache/debian-machine
-PREVIOUS := $(file < deploy/upgrade/PREVIOUS)
-PREVIOUS_BINARY ?= $(CURDIR)/.cache/previous-$(PREVIOUS)
 
 e2e-addresses: build ## docs/en/addresses.md as printed, then swapped addresses, new ports and wrong addresses; every numbered alert and event arrives once
 	E2E_ALL_MOVES=1 $(ON_MACHINES) -v -run '^TestSiteMovesAsPrinted$$'
@@ -149,8 +147,8 @@ e2e-senders: build ## the Python clients of docs/en/senders.md against a node; m
 e2e-service: build agent packers $(TREE) ## the README's quick start through a reboot, takeovers, and the agent's package, on booted machines (root)
 	E2E_TREE=$(TREE) $(ON_MACHINES) -v -run 'TestService'
 
-e2e-upgrade: build packers $(PREVIOUS_BINARY) ## docs/en/upgrade.md: the previous release as relay, and upgrades that fail
-	E2E_PREVIOUS=$(abspath $(PREVIOUS_BINARY)) $(ON_MACHINES) -v -run Upgrades
+e2e-upgrade: build packers $(LAST_RELEASE) ## docs/en/upgrade.md: the last release as relay, and upgrades that fail
+	E2E_PREVIOUS=$(LAST_RELEASE) $(ON_MACHINES) -v -run Upgrades
 
 e2e-years: ## a province, a city and two counties through three years of stepped clocks, with a full disk, a dead city and a restore
 	FENGSUI_YEARS_PROGRAM=$(CURDIR)/.cache/years/fengsui $(AS_SHIPPED) -exec 'unshare -rm' ./node/cli/demo -count 1 -timeout 2h -run '^TestThreeYears$$' -v $(YEARS)
@@ -184,8 +182,3 @@ $(ANSIBLE_TREE):
 	rm -rf $@.new && mkdir -p $(@D)
 	mmdebstrap --variant=apt --include=systemd,systemd-sysv,dbus,procps,iproute2,python3,rpm bookworm $@.new
 	mv $@.new $@
-
-$(CURDIR)/.cache/previous-$(PREVIOUS):
-	@git cat-file -e $(PREVIOUS) || { echo "this clone lacks the previous release, commit $(PREVIOUS):" \
-		"fetch it (git fetch --unshallow), or name its program (make e2e NAME=upgrade PREVIOUS_BINARY=FILE)"; exit 1; }
-	d=$$(mktemp -d); trap 'rm -rf $$d' EXIT; git archive $(PREVIOUS) | tar -xC $$d; cd $$d; $(call RELEASE_BUILD,previous,$@)

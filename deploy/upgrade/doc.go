@@ -16,9 +16,6 @@
 //
 // Package node/site/rollingupgrade decides which node upgrades next and what counts as healthy.
 //
-// The manual has an example in which an old and a new version run together. The file PREVIOUS in this directory holds
-// the Git commit that serves as the old version there. That commit is not a release.
-//
 // Concurrency: the supervisor writes only while no node runs, and a node writes from one goroutine. State may be read
 // at any time.
 package upgrade

@@ -1,5 +1,5 @@
 // Package limitedsitestest lists the commands that take a site, and what each must say about counties that have limits.
-// One test runs them in a simulated tree, and another among processes, where a county can have an earlier release.
+// One test runs them in a simulated tree, and another among processes.
 package limitedsitestest
 
 // These are the counties. Each has delivered one alert, in which 10.1.0.1 calls its controller 203.0.113.7.
@@ -8,7 +8,6 @@ const (
 	OneWay      = "440112"
 	Weekly      = "440113" // its files travel once a week
 	NonBlocking = "440114"
-	Earlier     = "440115" // it runs 0.4.0
 )
 
 // These notices say why something does not reach a county at once.
@@ -49,7 +48,7 @@ var (
 	notAnswered  = wantedTexts{Offline: "no link with it", OneWay: carriesNoQueries, Weekly: carriesNoQueries}
 	notDelivered = wantedTexts{Offline: "SITE is offline", OneWay: CannotReceive, Weekly: ArrivesInWeek}
 	notReported  = wantedTexts{
-		Offline: noReport, OneWay: noReport + carriesNoQueries, Weekly: noReport + carriesNoQueries, Earlier: noReport,
+		Offline: noReport, OneWay: noReport + carriesNoQueries, Weekly: noReport + carriesNoQueries,
 	}
 	notArrived = wantedTexts{
 		Offline: "SITE is offline, and its records come when it is back",
@@ -125,7 +124,7 @@ var commands = map[string]command{
 	"search save":   {args: "at-SITE * --scope SITE"},
 	"sigma hunt":    {args: "- --scope SITE", stdin: SigmaRule, want: notAnswered, needsAnswer: true},
 	"site configure": {args: "evidence-SITE evidence~on --site SITE --yes --timeout TIMEOUT", fails: true, want: wantedTexts{
-		Offline: "no link with it", OneWay: carriesNoQueries, Weekly: carriesNoQueries, NonBlocking: "uplink allow change", Earlier: "upgrade it",
+		Offline: "no link with it", OneWay: carriesNoQueries, Weekly: carriesNoQueries, NonBlocking: "uplink allow change",
 	}},
 	"ticket list":      {args: "--site SITE"},
 	"ticket open":      {args: "test --site SITE", want: wantedTexts{"": "error: invalid: a ticket needs a unit"}},
@@ -138,10 +137,10 @@ var commands = map[string]command{
 	}},
 	"topology move": {args: "SITE --to 440000 --yes --timeout TIMEOUT", want: notConnectable},
 	"topology retire": {args: "SITE --yes --timeout TIMEOUT", want: wantedTexts{
-		NonBlocking: "is retired", Earlier: "is retired", "": "error: SITE is at work",
+		NonBlocking: "is retired", "": "error: SITE is at work",
 	}},
 	"topology show": {args: "SITE", want: wantedTexts{
-		Offline: "offline", OneWay: "one-way", Weekly: "within 192 hours", NonBlocking: "by choice", Earlier: "0.4.0",
+		Offline: "offline", OneWay: "one-way", Weekly: "within 192 hours", NonBlocking: "by choice",
 	}},
 	"triage act":     {args: "hand GROUP --to SITE", want: notDelivered},
 	"triage attacks": {args: "--site SITE"},

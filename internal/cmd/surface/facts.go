@@ -13,7 +13,7 @@ type facts map[string]bool
 
 func (f facts) add(words ...string) { f[strings.Join(words, " ")] = true }
 
-const listHeader = "# Written by make generate. Lines are added, and not removed once they are in a release: see CONTRIBUTING.md.\n"
+const listHeader = "# Written by make generate. A line is removed only by hand: see CONTRIBUTING.md.\n"
 
 // extend returns the new content of a list from the current facts, or an error that names each incompatibility with the
 // old list. The line "takes X" marks an operation or schema X as input from callers, and "requires X F" makes its field
@@ -37,8 +37,8 @@ func (f facts) extend(list string) (string, error) {
 	}
 	if len(broken) > 0 {
 		slices.Sort(broken)
-		return "", fmt.Errorf("programs written against a release would break:\n\t%s\n"+
-			"Keep the old form, as an alias if need be. Only what has been in no release may be changed in this file by hand",
+		return "", fmt.Errorf("programs written against the last release would break:\n\t%s\n"+
+			"Keep what its manual shows. If users gain by the break, delete the line by hand, and write the upgrade step in the changelog",
 			strings.Join(broken, "\n\t"))
 	}
 	return listHeader + strings.Join(slices.Sorted(maps.Keys(f)), "\n") + "\n", nil

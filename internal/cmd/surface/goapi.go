@@ -17,51 +17,46 @@ import (
 var libraries = []string{"./gmcrypto/...", "./federation/...", "./cascade/...", "./capture/...", "./analyze/..."}
 
 const (
-	releasesFile = listsDir + "/releases.txt"
+	releasesFile = "deploy/release/commits.txt"
 	knownFile    = listsDir + "/goapi-known.txt"
 )
 
-// compareReleases fails on every incompatible change since a release that goapi-known.txt does not list.
-func compareReleases() error {
+// compareWithLastRelease fails on every incompatible change since the last release that goapi-known.txt does not list.
+func compareWithLastRelease() error {
 	releases, releasesErr := os.ReadFile(releasesFile)
 	known, knownErr := os.ReadFile(knownFile)
 	current, err := libraryTypes(".")
 	if err := errors.Join(releasesErr, knownErr, err); err != nil {
 		return err
 	}
-	var broken []string
-	for _, release := range contentLines(string(releases)) {
-		released, err := releasedTypes(release)
-		if err != nil {
-			return err
-		}
-		changes := incompatibleChanges(release, released, current)
-		// A known entry matches a change exactly or, if it ends in a colon, as a prefix.
-		unlisted := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
-			return slices.ContainsFunc(contentLines(string(known)), func(k string) bool {
-				if strings.HasSuffix(k, ":") {
-					return strings.HasPrefix(change, k)
-				}
-				return change == k
-			})
-		})
-		fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", release,
-			len(released.Packages), len(changes), len(changes)-len(unlisted))
-		broken = append(broken, unlisted...)
+	lines := contentLines(string(releases))
+	number, commit, _ := strings.Cut(lines[len(lines)-1], " ")
+	released, err := releasedTypes(commit)
+	if err != nil {
+		return err
 	}
-	if len(broken) > 0 {
-		return fmt.Errorf("programs built on a release would no longer compile:\n%s\n"+
-			"Keep the old form beside the new one. A change that breaks no caller goes into %s, with its reason",
-			strings.Join(broken, "\n"), knownFile)
+	changes := incompatibleChanges(released, current)
+	// A known entry matches a change exactly or, if it ends in a colon, as a prefix.
+	entries := contentLines(string(known))
+	unlisted := slices.DeleteFunc(slices.Clone(changes), func(change string) bool {
+		return slices.ContainsFunc(entries, func(entry string) bool {
+			return change == entry || strings.HasSuffix(entry, ":") && strings.HasPrefix(change, entry)
+		})
+	})
+	fmt.Printf("Go API against %s: %d packages, %d incompatible changes, %d of them known\n", number,
+		len(released.Packages), len(changes), len(changes)-len(unlisted))
+	if len(unlisted) > 0 {
+		return fmt.Errorf("programs built on the last release may no longer compile:\n%s\n"+
+			"Keep what the manual or an example shows. Any other change goes into %s, with its reason",
+			strings.Join(unlisted, "\n"), knownFile)
 	}
 	return nil
 }
 
-func incompatibleChanges(release string, released, current *apidiff.Module) (changes []string) {
-	moved := followAliases(released, current)
-	for _, c := range slices.Concat(moved, apidiff.ModuleChanges(released, current).Changes) {
+func incompatibleChanges(released, current *apidiff.Module) (changes []string) {
+	for _, c := range apidiff.ModuleChanges(released, current).Changes {
 		if !c.Compatible {
-			changes = append(changes, release+" "+strings.Join(strings.Fields(c.Message), " "))
+			changes = append(changes, strings.Join(strings.Fields(c.Message), " "))
 		}
 	}
 	slices.Sort(changes)

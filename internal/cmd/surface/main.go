@@ -2,10 +2,10 @@
 //
 //	surface write    updates the files of deploy/surface, the OpenAPI document and its schema names
 //	surface check    fails if one of them is not up to date
-//	surface goapi    compares the exported Go API of the libraries with that of each release
+//	surface goapi    compares the exported Go API of the libraries with that of the last release
 //
-// The lists in deploy/surface only grow. A line that the program no longer provides is an error for both write and
-// check.
+// A line in deploy/surface that the program no longer provides is an error for both write and check, until somebody
+// deletes it by hand.
 package main
 
 import (
@@ -38,7 +38,7 @@ func main() {
 		case "write", "check":
 			err = update(mode == "write")
 		case "goapi":
-			err = compareReleases()
+			err = compareWithLastRelease()
 		}
 	}
 	if err != nil {

@@ -73,7 +73,7 @@ func TestARemovedGoNameIsIncompatible(t *testing.T) {
 		}
 		return &apidiff.Module{Path: "fengsui", Packages: []*types.Package{pkg}}
 	}
-	got := incompatibleChanges("r1", module("func Old() {}; func Kept() {}"), module("func New() {}; func Kept() {}"))
+	got := incompatibleChanges(module("func Old() {}; func Kept() {}"), module("func New() {}; func Kept() {}"))
 	if len(got) != 1 || !strings.HasSuffix(got[0], "Old: removed") {
 		t.Errorf("%q", got)
 	}

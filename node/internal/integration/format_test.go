@@ -84,7 +84,7 @@ func TestDataOfEarlierReleasesOpens(t *testing.T) {
 	t.Parallel()
 	fixtures := []string{
 		"0.1.0 province", "0.1.0 city1", "0.1.0 city3", "0.2.0 site", "0.3.0 site", "0.4.0 site", "0.5.0 site",
-		"0.6.0 site",
+		"0.6.0 site", "0.7.0 site",
 	}
 	for _, fixture := range fixtures {
 		t.Run(fixture, func(t *testing.T) {
@@ -156,7 +156,7 @@ func TestSpoolOfTheFirstReleaseReachesTheLedger(t *testing.T) {
 }
 
 func TestBackupsAndExportsOfEarlierReleases(t *testing.T) {
-	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"} {
+	for _, release := range []string{"0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"} {
 		t.Run(release, func(t *testing.T) { testBackupAndExport(t, release) })
 	}
 }

@@ -165,7 +165,7 @@ func TestTheAuditCheckFailsIfAStoredBatchIsTakenOut(t *testing.T) {
 }
 
 func TestSealedExportsOfEarlierReleasesAreProved(t *testing.T) {
-	for _, release := range []string{"0.5.0", "0.6.0"} {
+	for _, release := range []string{"0.5.0", "0.6.0", "0.7.0"} {
 		file, err := os.ReadFile(filepath.Join(migratetest.Unpack(t, release, "ledger.export"), "ledger.export"))
 		r, verifyErr := proof.Verify(bytes.NewReader(file), nil)
 		if err := errors.Join(err, verifyErr); err != nil || !r.Sealed || r.Records == 0 || r.Proved != r.Records {
@@ -186,7 +186,7 @@ func TestExportsOfEarlierReleasesAreProvedWithoutASeal(t *testing.T) {
 
 // The counts are those that were proved with one implementation of SM2. Release 0.1.0 writes no exports.
 func TestExportsOfEveryReleaseKeepTheirVerdict(t *testing.T) {
-	for release, want := range map[string]uint64{"0.2.0": 15, "0.3.0": 16, "0.4.0": 16, "0.5.0": 16, "0.6.0": 16} {
+	for release, want := range map[string]uint64{"0.2.0": 15, "0.3.0": 16, "0.4.0": 16, "0.5.0": 16, "0.6.0": 16, "0.7.0": 16} {
 		file, err := os.ReadFile(filepath.Join(migratetest.Unpack(t, release, "ledger.export"), "ledger.export"))
 		if err != nil {
 			t.Fatal(err)

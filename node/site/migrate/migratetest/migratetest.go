@@ -1,6 +1,6 @@
 // Package migratetest unpacks data directories that earlier releases wrote, for tests.
 //
-// `make compat-fixtures` made the archives by running those releases (deploy/compat). The keys and the passphrase in
+// `make compat-fixtures` makes each archive by running its release (deploy/compat). The keys and the passphrase in
 // the archives protect nothing. The node certificates last 90 days and are renewed at startup. The site certificates
 // last until 2036, after which the sites still open but no longer connect. The policies do not expire.
 //
@@ -21,8 +21,7 @@
 // 0.2.0.tar.zst, from commit e345e9c0, has the data directory "site" (site 440100, one burst), the directory "backup"
 // with recovery.txt, and the file ledger.export.
 //
-// 0.3.0.tar.zst, from commit 251b8763, 0.4.0.tar.zst, from 93304c847, 0.5.0.tar.zst, from 966fcaf06, and
-// 0.6.0.tar.zst, from e04463b87, have the same contents. Their nodes were killed.
+// The archives of the later releases have the same contents. Their nodes were killed.
 //
 // For a node NAME, NAME.alerts.json is the output of `alert list --json` before the node was stopped.
 package migratetest

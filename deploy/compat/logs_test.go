@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net"
-	"strings"
 	"testing"
 	"time"
 
@@ -56,28 +55,14 @@ func (n *node) awaitVerdict(host, want string) {
 	})
 }
 
-func TestMixedReleasesAgreeOnChainsAndCorrectedRules(t *testing.T) {
+func TestMixedReleasesAgreeOnChains(t *testing.T) {
 	t.Parallel()
-	earlier, current := program(t, "COMPAT_FOURTH"), program(t, "COMPAT_CURRENT")
-	province := newTree(t).top(earlier, "province", "440000")
-	city := province.child(current, "city", "440100")
-	county := city.child(earlier, "county", "440106")
-
+	province := newTree(t).top(program(t, "COMPAT_LAST"), "province", "440000")
+	city := province.child(program(t, "COMPAT_CURRENT"), "city", "440100")
 	chain, _ := intrusiontest.Ransomware().Write(time.Now(), "" /* without */)
 	city.sendLogs(string(chain))
-	city.awaitVerdict("fs01", "compromised open")
-	province.awaitVerdict("fs01", "compromised open")
-
-	comment := `{"Channel":"Microsoft-Windows-PowerShell/Operational","EventID":4104,"Computer":"pc1",` +
-		`"ScriptBlockText":"# blocks mimikatz sekurlsa::logonpasswords\nGet-Date"}` + "\n"
-	county.sendLogs(comment)
-	city.awaitVerdict("pc1", "compromised open outdated")
-	upgrade(current, county)
-	county.awaitVerdict("pc1", "compromised open outdated")
-	if out := county.run("compromised", "act", "withdraw", "pc1"); !strings.Contains(out, "false positive") {
-		t.Errorf("the withdrawal prints %s", out)
+	for _, n := range []*node{city, province} {
+		n.awaitVerdict("fs01", "compromised open")
+		n.checkNothingRefused()
 	}
-	province.awaitVerdict("pc1", "compromised false")
-	city.checkNothingRefused()
-	province.checkNothingRefused()
 }
