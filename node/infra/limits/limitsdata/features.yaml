@@ -28,7 +28,7 @@
   - what: {en: "calls or connections of one client, once half of a total is used", zh: 某项总数用掉一半后，每个客户端的调用或连接}
     default: {count: 8, source: node/console.lightClientSlots}
   - what: {en: headers, zh: 请求头}
-    default: {size: 32 KiB, source: node/console.headerBytesMax}
+    default: {size: 64 KiB, source: node/console.headerBytesMax}
   - what: {en: a body, zh: 请求体}
     default: {size: 1 MiB, source: node/api.DefaultBodyBytesMax}
   - what: {en: a body with a file, zh: 携带文件的请求体}
