@@ -17,6 +17,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/privacy"
 	"fengsui/node/storage/eventstore/groups"
+	"fengsui/node/storage/eventstore/logsql"
 )
 
 // TestTreeEqualsOneSite shares one tree among its parts, because the engines are slow to start.
@@ -27,6 +28,7 @@ func TestTreeEqualsOneSite(t *testing.T) {
 	t.Run("top and rare", tree.testValueLists)
 	t.Run("all stores", tree.testAllStores)
 	t.Run("alerts", tree.testAlertStatistics)
+	t.Run("long search", tree.testLongSearch)
 	t.Run("pipes on two nodes", tree.testPipesOnTwoNodes)
 	t.Run("masking", tree.testMasking)
 	t.Run("overflow", tree.testOverflow)
@@ -208,6 +210,25 @@ func (tree *testTree) testAlertStatistics(t *testing.T) {
 	want := "[map[n:12 rule.id:1 sources:3 top:10.9.0.4] map[n:12 rule.id:2 sources:3 top:10.9.0.5]]"
 	if fmt.Sprint(rows) != want {
 		t.Errorf("got %v, want %s", rows, want)
+	}
+}
+
+// testLongSearch asks for the addresses of a network one by one. That is too long to be sent expanded.
+func (tree *testTree) testLongSearch(t *testing.T) {
+	var terms []string
+	for i := range 900 {
+		terms = append(terms, fmt.Sprintf("ip=10.9.%d.%d", i/256, i%256))
+	}
+	for _, store := range []string{Alerts, All} {
+		encoded, err := logsql.Encode(store, strings.Join(terms, " or "), wire.QueryExprBytesMax)
+		must(t, err)
+		q := subtreeQuery(store, "*")
+		q.Expr = encoded.Text
+		answer, err := tree.hubs[province].Ask(t.Context(), q)
+		must(t, err)
+		if want := tree.askValues(t, store, "ip=10.9.0.0/22", nil).Matched; want == 0 || answer.Matched != want {
+			t.Errorf("%s: got %d matches from %v, want %d", store, answer.Matched, answer.Sites, want)
+		}
 	}
 }
 
