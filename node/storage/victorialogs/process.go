@@ -193,8 +193,8 @@ func (p *process) runOnce(ctx context.Context) error {
 		"-garbageBytes="+strconv.FormatInt(size.garbageBytes, 10),
 		"-inmemoryDataFlushInterval="+p.diskFlushInterval.String(),
 		"-storage.minFreeDiskSpaceBytes="+strconv.FormatInt(p.cfg.MinFree, 10),
-		"-defaultMsgValue=-", // the text that the engine stores as the message of a row that has none
-		"-search.maxQueryLen=1MB",
+		"-defaultMsgValue=-",      // the text that the engine stores as the message of a row that has none
+		"-search.maxQueryLen=4MB", // the longest expansion of a search grows further when it is rewritten
 		"-loggerFormat=json",
 	)
 	cmd := exec.Command(p.cfg.Command[0], append(args, p.flags...)...)

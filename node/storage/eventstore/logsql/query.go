@@ -16,8 +16,7 @@ import (
 // textMax is the maximum length of a search before its expansion, in bytes.
 const textMax = 64 << 10
 
-// maxPlainBytes limits a query in plain LogsQL. A short term may expand to dozens of times its length, and the engine
-// takes 1 MB.
+// maxPlainBytes limits a query in plain LogsQL. A short term may expand to dozens of times its length.
 const maxPlainBytes = 768 << 10
 
 // Error describes an invalid query.
