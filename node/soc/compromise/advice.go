@@ -129,13 +129,13 @@ func summarize(s *HostStory) Text {
 		zh += "清除后再次出现。"
 		en += " The activity has returned after the host was cleaned."
 	// h.Last is the time of the latest finding, and h.Contained is the time when the host was first contained.
-	case h.State == Contained && h.Last.After(h.Contained):
+	case h.State == Contained && cmp.Or(h.LastLogged, h.Last).After(h.Contained):
 		zh += "隔离后仍有活动，请检查隔离是否生效。"
 		en += " It was active after it was contained: check that it is really cut off."
 	case h.Active: // it had a finding in the last 15 minutes
 		zh += "目前仍在活动。"
 		en += " It is still active."
-	case !h.LastLogged.IsZero():
+	case !h.LastLogged.IsZero() && !h.FirstLogged.IsZero():
 		zh += "以上来自事后读取的旧日志，主机现状不明。"
 		en += " This comes from old logs that were read later. The host's present state is not known."
 	}

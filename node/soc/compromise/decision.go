@@ -58,10 +58,16 @@ type HostDecision struct {
 	Text string        `json:"text,omitempty"`
 }
 
+type timedAction struct {
+	action
+	at time.Time
+}
+
 // decisions is the combined effect of all acts on one record, which holds the findings about one address or host name.
 // The zero value means that nobody has decided anything.
 type decisions struct {
 	history     []HostDecision
+	inForce     []timedAction // the decisions that have not been undone
 	confirmedBy identity.Site
 	statement   *HostDecision // the last Contain since the host was last closed, or nil
 	// containedAt is the first containment or cleaning since the host was last closed.
@@ -85,10 +91,6 @@ func (id ID) asCase() actlog.Case {
 // deriveDecisions replays the acts on a record. An act has no effect if it is unreadable, has an implausible time, or
 // has an unknown verb from a later release.
 func deriveDecisions(list []actlog.Act) *decisions {
-	type timedAction struct {
-		action
-		at time.Time
-	}
 	d := &decisions{}
 	var inForce []timedAction
 	for _, act := range list {
@@ -109,6 +111,7 @@ func deriveDecisions(list []actlog.Act) *decisions {
 	for _, a := range inForce {
 		d.apply(&a.action, a.at)
 	}
+	d.inForce = inForce
 	return d
 }
 

@@ -86,6 +86,8 @@ type index struct {
 	decisions   map[ID]*decisions
 	isolations  map[blockstate.Key]*blockstate.Effect
 	falseGroups map[triage.ID]bool // alert groups that are marked as false positives
+	// pastDecisions overrides decisions in an index that rewind has made.
+	pastDecisions map[ID]*decisions
 	// markedSenders holds, for the falseGroups that a retraction has marked, the sender to which the mark is limited.
 	markedSenders map[triage.ID]string
 	// hasRetractions is set once decisions holds one about a sender.
@@ -143,7 +145,9 @@ func (svc *Service) WatchHosts() <-chan struct{} {
 
 var undecided = &decisions{}
 
-func (ix *index) decisionsOn(id ID) *decisions { return cmp.Or(ix.decisions[id], undecided) }
+func (ix *index) decisionsOn(id ID) *decisions {
+	return cmp.Or(ix.pastDecisions[id], ix.decisions[id], undecided)
+}
 
 // read brings the verdicts up to date and calls f, which must not keep a host or write to the store.
 func (ix *index) read(now time.Time, f func()) error {

@@ -388,7 +388,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Role:        h.role(asset),
 		First:       v.first,
 		Last:        v.last,
-		Active:      !v.state.IsClosed() && !v.restsOnChecks() && time.Since(v.lastHappened) < activeWindow && v.last.After(v.contained),
+		Active:      !v.state.IsClosed() && !v.restsOnChecks() && time.Since(v.lastHappened) < activeWindow && v.lastHappened.After(v.contained),
 		Confirmed:   v.confirmed,
 		Reopened:    v.reopened,
 		Contained:   v.contained,

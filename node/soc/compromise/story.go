@@ -212,10 +212,25 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 	if err != nil {
 		return HostStory{}, err
 	}
+	return svc.tellStory(ctx, snap, time.Time{} /* until */, owns)
+}
+
+// HostStoryAt returns the story of a host as it was at a time. Its blocks and isolations are the present ones.
+func (svc *Service) HostStoryAt(ctx context.Context, id ID, at time.Time) (HostStory, error) {
+	snap, err := svc.findPastHost(id, at)
+	if err != nil {
+		return HostStory{}, err
+	}
+	return svc.tellStory(ctx, snap, at, nil /* any host */)
+}
+
+// tellStory leaves out the alerts that began after until, unless that is zero.
+func (svc *Service) tellStory(ctx context.Context, snap *snapshot, until time.Time, owns Owns) (HostStory, error) {
 	involved, horizon, err := svc.groupsOfHost(ctx, snap)
 	if err != nil {
 		return HostStory{}, err
 	}
+	involved = slices.DeleteFunc(involved, func(g storyGroup) bool { return !until.IsZero() && g.First.After(until) })
 	blocks, err := svc.readBlocks()
 	if err != nil {
 		return HostStory{}, err

@@ -5,9 +5,12 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/activity"
 	"fengsui/analyze/alert"
+	"fengsui/analyze/builtin/catalog"
 	"fengsui/analyze/evidence"
 	"fengsui/internal/timeutil"
+	"fengsui/node/soc/triage"
 )
 
 // Certainty is how sure it is that a host is compromised.
@@ -115,7 +118,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 			case g.Strength == evidence.None && !g.fromCompromised: // no sign of compromise, so ignore it
 			case isFalse:
 				dismissed = append(dismissed, g)
-			case !g.Last.After(d.cleanedUpTo), (g.isLead() || g.Source == sourceCheck) && !g.lastHappened().After(d.cleanedUpTo):
+			case !g.Last.After(d.cleanedUpTo), g.mayLookBack() && !g.lastHappened().After(d.cleanedUpTo):
 				cleaned = append(cleaned, g)
 			default:
 				current = append(current, g)
@@ -170,6 +173,12 @@ func (ix *index) weigh(e *entry, f *finding, isConfirmed bool) (g ground, isFals
 }
 
 func (g ground) isLead() bool { return g.Source == sourceLead }
+
+// mayLookBack reports whether a ground may come from a search of the past, and so counts with the time of what it has
+// found. Any other log may claim an old time because its host's clock is wrong, which must not hide a new intrusion.
+func (g ground) mayLookBack() bool {
+	return g.isLead() || g.Source == sourceCheck || g.Source == sourceIntel
+}
 
 // isSharedFact reports whether a ground is a lead that rests on another host's fact.
 func (g ground) isSharedFact() bool { return g.isLead() && !g.AsAttacker && !g.IsSighting }
@@ -291,3 +300,51 @@ func (ix *index) wasCompromised(id ID, at time.Time) bool {
 	v := &e.host.verdict
 	return v.certainty == Compromised && (!v.state.IsClosed() || v.state == Cleaned && at.Before(v.closed))
 }
+
+// isGraveSuccess reports whether a group shows a severe attack that has worked. That alone makes both its victim and
+// the host that did it highly suspect.
+func isGraveSuccess(g *triage.Group) bool {
+	switch {
+	case g.LowConfidence, g.Outcome == alert.OutcomeFailed, g.Proof.Victim == evidence.None:
+		return false
+	case g.Proof.Victim == evidence.Conclusive:
+		return true
+	case g.Detector == sourceCheck: // the level carries the certainty of the check
+		return g.Level <= int(alert.High)
+	case g.Level != int(alert.Critical):
+		return false
+	case g.Detector == alert.Sigma:
+		return isLoggedAct(g)
+	}
+	// For another device, success may mean no more than the HTTP status 200.
+	return g.Outcome == alert.OutcomeSucceeded && g.Detector != alert.Device && g.Detector != sourcePlatform
+}
+
+// isLoggedAct reports whether a built-in log rule has seen an act take place, with nothing that weakens its proof. A
+// script may not have run, and other rules also match administrators.
+func isLoggedAct(g *triage.Group) bool {
+	detection, isBuiltIn := catalog.Find(g.Rule)
+	if !isBuiltIn || detection.Title.EN != g.Msg || detection.Proves.Kind != g.Proof.Kind {
+		return false
+	}
+	execution := activity.Execution(g.Context.ExecutionOrNone())
+	return execution != activity.Scripted && execution != activity.Loaded
+}
+
+// isEvidenceAgainstAttacker reports whether a group counts against its attacker, if that is a host of the site.
+// isSessionSource says that the attacker is only the address from which a logon session was opened.
+func isEvidenceAgainstAttacker(g *triage.Group, isSessionSource bool) bool {
+	switch {
+	case g.Proof.Attacker != evidence.None:
+		return true
+	case !isGraveSuccess(g):
+		return false
+	// In a network logon, the source itself makes each request. Other sessions may run anybody's program.
+	case isSessionSource:
+		return g.Context.SessionKind == "network" && len(g.Context.Lineage) == 0
+	}
+	// Malware also uses honest servers, such as the site's mail server.
+	return g.Called != triage.CalledService
+}
+
+func (f *finding) isGraveSuspicion() bool { return f.IsGrave && f.Strength != evidence.Conclusive }

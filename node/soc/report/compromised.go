@@ -68,7 +68,7 @@ func compromisedPlaceholders(hosts *stats.CompromisedHosts) []Number {
 }
 
 // compromisedTables returns the table of compromised and highly suspect hosts. Its columns are the host, its unit
-// (organisation), the verdict, the threat, the time first seen, and the state at the time of counting. If not all hosts
+// (organisation), the verdict, the threat, the time first seen, and the state at the end of the period. If not all hosts
 // are listed, the caption gives the total. The hosts' traces and the intrusions across sites follow.
 func compromisedTables(summary *stats.Summary) []printdoc.Table {
 	hosts := summary.CompromisedHosts
@@ -77,7 +77,7 @@ func compromisedTables(summary *stats.Summary) []printdoc.Table {
 	}
 	table := printdoc.Table{
 		Caption: "失陷和高可疑主机",
-		Columns: []string{"主机", "单位", "结论", "威胁", "首次发现", "状态（统计时）"},
+		Columns: []string{"主机", "单位", "结论", "威胁", "首次发现", "状态（期末）"},
 	}
 	if total := hosts.Compromised + hosts.HighlySuspect; total > int64(len(hosts.Hosts)) {
 		table.Caption += fmt.Sprintf("（共 %d 台，列出前 %d 台）", total, len(hosts.Hosts))

@@ -9,12 +9,12 @@ import (
 )
 
 // CompromisedHosts describes the hosts that were compromised or highly suspect at some time in a period, in the state
-// that they have at the time of counting. False positives are left out.
+// that they had at its end. False positives are left out.
 type CompromisedHosts struct {
 	Compromised   int64             `json:"compromised"`
 	Unhandled     int64             `json:"unhandled" doc:"compromised, and neither contained nor cleaned"`
 	Contained     int64             `json:"contained,omitempty" doc:"compromised, contained, and not yet cleaned"`
-	Cleaned       int64             `json:"cleaned,omitempty" doc:"compromised, and cleaned since"`
+	Cleaned       int64             `json:"cleaned,omitempty" doc:"compromised, and cleaned within the period"`
 	HighlySuspect int64             `json:"highly_suspect"`
 	Unverified    int64             `json:"unverified,omitempty" doc:"highly suspect, and neither contained nor cleaned"`
 	Hosts         []CompromisedHost `json:"hosts,omitempty" doc:"the most urgent first; at most 50"`

@@ -3,7 +3,6 @@ package reportmod
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/netip"
 	"slices"
 	"strings"
@@ -20,39 +19,31 @@ const maxHostsInReport = 50
 // below. It counts all of them, and lists at most maxHostsInReport, the compromised ones first. It implements
 // stats.HostFinder.
 func (m *Module) listHostsInPeriod(
-	ctx context.Context, from, to time.Time, owns func(netip.Addr) bool,
+	_ context.Context, from, to time.Time, owns func(netip.Addr) bool,
 ) (*stats.CompromisedHosts, error) {
-	allStates := []string{string(compromise.Open), string(compromise.Contained), string(compromise.Cleaned)}
-	list := func(certainty compromise.Certainty, states []string) (compromise.HostList, error) {
-		return m.hosts.Service.List(ctx, compromise.HostFilter{
-			Certainties: []string{string(certainty)}, States: states, From: from, To: to, Limit: maxHostsInReport,
-		}, owns)
+	all, err := m.hosts.Service.ListInPeriod(from, to, owns)
+	if err != nil {
+		return nil, err
 	}
-	compromised, errCompromised := list(compromise.Compromised, allStates)
-	unhandled, errUnhandled := list(compromise.Compromised, []string{string(compromise.Open)})
-	cleaned, errCleaned := list(compromise.Compromised, []string{string(compromise.Cleaned)})
-	suspect, errSuspect := list(compromise.HighlySuspect, allStates)
-	unverified, errUnverified := list(compromise.HighlySuspect, []string{string(compromise.Open)})
-	out := &stats.CompromisedHosts{
-		Compromised:   int64(compromised.Total),
-		Unhandled:     int64(unhandled.Total),
-		Contained:     int64(compromised.Total - unhandled.Total - cleaned.Total),
-		Cleaned:       int64(cleaned.Total),
-		HighlySuspect: int64(suspect.Total),
-		Unverified:    int64(unverified.Total),
+	out := &stats.CompromisedHosts{}
+	var compromised, suspect []compromise.Host
+	for i := range all {
+		countHost(out, &all[i])
+		if all[i].Certainty == compromise.Compromised {
+			compromised = append(compromised, all[i])
+		} else {
+			suspect = append(suspect, all[i])
+		}
 	}
-	// Each state is listed by itself, because domain controllers come first only within a state.
-	contained, errContained := list(compromise.Compromised, []string{string(compromise.Contained)})
-	addControllers(out, slices.Concat(unhandled.Hosts, contained.Hosts, cleaned.Hosts))
-	hosts := append(compromised.Hosts, suspect.Hosts...)
+	addControllers(out, compromised)
+	hosts := slices.Concat(compromised, suspect)
 	hosts = hosts[:min(len(hosts), maxHostsInReport)]
-	traces, errTraces := m.hosts.SummarizeFacts(hosts...)
+	traces, err := m.hosts.SummarizeFacts(hosts...)
 	for _, h := range hosts {
 		row := describeForReport(&h)
 		row.Traces = m.cases.Engine.Mask(traces[h.ID].ZH)
 		out.Hosts = append(out.Hosts, row)
 	}
-	err := errors.Join(errCompromised, errUnhandled, errContained, errCleaned, errSuspect, errUnverified, errTraces)
 	if err != nil || owns != nil { // a unit learns nothing about other sites
 		return out, err
 	}
@@ -61,6 +52,25 @@ func (m *Module) listHostsInPeriod(
 		out.Campaigns = append(out.Campaigns, describeCampaignForReport(&c))
 	}
 	return out, err
+}
+
+func countHost(out *stats.CompromisedHosts, h *compromise.Host) {
+	if h.Certainty != compromise.Compromised {
+		out.HighlySuspect++
+		if h.State == compromise.Open {
+			out.Unverified++
+		}
+		return
+	}
+	out.Compromised++
+	switch h.State {
+	case compromise.Contained:
+		out.Contained++
+	case compromise.Cleaned:
+		out.Cleaned++
+	default:
+		out.Unhandled++
+	}
 }
 
 func describeCampaignForReport(c *compromise.Campaign) stats.Campaign {

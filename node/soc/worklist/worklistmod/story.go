@@ -6,6 +6,7 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
@@ -23,6 +24,8 @@ const (
 	// maxHostsWithStory limits the hosts whose alerts are read for one answer.
 	maxHostsWithStory = 3
 	maxTracesPerHost  = 8
+	// closingDuration covers the decisions about hosts that are made together with the closing of their case.
+	closingDuration = time.Minute
 )
 
 // CaseStory says what happened to the hosts of a case, and what was done about it.
@@ -101,6 +104,30 @@ func listReferences(r *cases.Row, addresses ...string) (references []hostReferen
 	return references
 }
 
+// rewindHosts returns the hosts of a closed case as they were at its end, without those that had no verdict then.
+func (m *Module) rewindHosts(r *cases.Row, hosts []compromise.Host) (past []compromise.Host, _ error) {
+	if r.Closed.IsZero() {
+		return hosts, nil
+	}
+	for i := range hosts {
+		h, err := m.hosts.Service.FindHostAt(hosts[i].ID, r.Closed.Add(closingDuration))
+		switch {
+		case err == nil:
+			past = append(past, h)
+		case !errors.Is(err, compromise.ErrUnknown):
+			return nil, err
+		}
+	}
+	return past, nil
+}
+
+func (m *Module) readHostStory(ctx context.Context, r *cases.Row, id compromise.ID) (compromise.HostStory, error) {
+	if r.Closed.IsZero() {
+		return m.hosts.Service.HostStory(ctx, string(id), nil /* any host */)
+	}
+	return m.hosts.Service.HostStoryAt(ctx, id, r.Closed.Add(closingDuration))
+}
+
 // findCaseHosts returns the hosts of a case that have a verdict, and the others.
 func (m *Module) findCaseHosts(r *cases.Row, references []hostReference) (hosts []compromise.Host, unlisted []worklist.WorkHost, _ error) {
 	for _, ref := range references {
@@ -108,11 +135,13 @@ func (m *Module) findCaseHosts(r *cases.Row, references []hostReference) (hosts 
 		if err != nil {
 			return nil, nil, err
 		}
-		// An address may have had another host before the case, or after it.
+		if found, err = m.rewindHosts(r, found); err != nil {
+			return nil, nil, err
+		}
+		// An address may have had another host before the case.
 		found = slices.DeleteFunc(found, func(h compromise.Host) bool {
 			wasClosedBefore := h.State.IsClosed() && h.Closed.Before(r.Opened)
-			wasFoundAfter := !r.Closed.IsZero() && h.First.After(r.Closed)
-			return ref.id == "" && (!slices.Contains(ref.sites, h.Site) || wasClosedBefore || wasFoundAfter)
+			return ref.id == "" && (!slices.Contains(ref.sites, h.Site) || wasClosedBefore)
 		})
 		if len(found) == 0 {
 			unlisted = append(unlisted, ref.describeUnlisted())
@@ -167,7 +196,7 @@ func (m *Module) showCaseStory(ctx context.Context, who cases.Caller, in *casesm
 	for i, h := range hosts {
 		described := CaseStoryHost{Host: h}
 		if i < maxHostsWithStory {
-			story, err := m.hosts.Service.HostStory(ctx, string(h.ID), nil /* any host */)
+			story, err := m.readHostStory(ctx, &view.Row, h.ID)
 			if errors.Is(err, compromise.ErrUnknown) {
 				continue // the verdict has just been retracted
 			}

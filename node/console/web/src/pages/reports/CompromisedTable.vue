@@ -9,7 +9,7 @@ import { formatDateTime } from '../../words/time'
 const { found } = defineProps<{ found: Schemas['StatsCompromisedHosts'] }>()
 const { t } = useI18n()
 const columns = computed(() =>
-  ['host', 'unit', 'certainty', 'threat', 'first', 'state'].map((c) => t(`report_attacks.column.${c}`)),
+  ['host', 'unit', 'certainty', 'threat', 'first', 'final_state'].map((c) => t(`report_attacks.column.${c}`)),
 )
 const total = computed(() => found.compromised + found.highly_suspect)
 const traceColumns = computed(() => ['host', 'unit', 'traces'].map((c) => t(`report_attacks.column.${c}`)))

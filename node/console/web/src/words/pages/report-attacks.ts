@@ -24,6 +24,7 @@ export default {
       threat: ['威胁', 'Threat'],
       first: ['首次发现', 'First seen'],
       state: ['状态（统计时）', 'State when counted'],
+      final_state: ['状态（期末）', 'State at the end'],
       traces: ['入侵痕迹', 'Facts'],
       earliest: ['最早活动', 'Earliest activity'],
       sites: ['涉及站点（按时间先后）', 'Hosts by site, in order of time'],
