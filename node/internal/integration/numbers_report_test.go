@@ -158,7 +158,7 @@ func (r *weeklyReport) compareRows() {
 		r.compareRiskRow(".figures.risk.regions[]", summary.Risk.Regions[i], rows, region.Scope)
 	}
 	for _, unit := range summary.Units {
-		rows := r.week.keepRows(func(_, name string) bool { return name == unit.Name })
+		rows := r.week.keepRows(func(site, name string) bool { return name == unit.Unit && (name == "" || site == unit.Site) })
 		rows.groups = nil
 		r.byName[cmp.Or(unit.Name, otherUnits)] = rows
 		r.compareCounts(".figures.units[].counts{}", unit.Name, unit.Counts, rows)

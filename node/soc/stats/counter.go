@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"crypto/rand"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
@@ -98,14 +97,14 @@ var ErrUncounted = errors.New("the alerts cannot be counted now")
 var ErrScope = errors.New("no such site here or below")
 
 // tally accumulates the statistics of a period in its Summary. topOnly is set if the scope excludes the sites below
-// top. units holds the rows of the units, by name.
+// top. units holds the rows of the units, and is nil if none are wanted.
 type tally struct {
 	*Counter
 	Summary
 	top       identity.Site // top site of the scope
 	topOnly   bool
 	siteNames map[string]string // of sites, by code
-	units     map[string]*Row
+	units     map[unitKey]*Row
 	unit      *Unit // the only unit that is counted; nil for all
 
 	incidents, openTickets *paging.Top[Item]
@@ -174,7 +173,7 @@ func (c *Counter) newTally(scope string, p Period, until time.Time) (*tally, err
 		top:         identity.Site(code),
 		topOnly:     topOnly,
 		siteNames:   map[string]string{},
-		units:       map[string]*Row{},
+		units:       map[unitKey]*Row{},
 		incidents:   newItemList(),
 		openTickets: newItemList(),
 	}
@@ -306,13 +305,6 @@ func (t *tally) regionCounts(site identity.Site) Counts {
 	return t.Regions[len(t.Regions)-1].Counts
 }
 
-func (t *tally) unitRow(name string) *Row {
-	if t.units[name] == nil {
-		t.units[name] = &Row{Name: name, Counts: Counts{}}
-	}
-	return t.units[name]
-}
-
 // addCase counts a case in the total, its region and its unit, and updates the case lists and the mean times.
 func (t *tally) addCase(r *cases.Row, measures []string) {
 	if t.unit != nil {
@@ -324,7 +316,7 @@ func (t *tally) addCase(r *cases.Row, measures []string) {
 		own.Title = t.unit.HideOthers(r.Title)
 		r = &own
 	}
-	for _, counts := range []Counts{t.Total, t.regionCounts(r.Site), t.unitRow(r.Unit.Name).Counts} {
+	for _, counts := range []Counts{t.Total, t.regionCounts(r.Site), t.unitRow(unitKey{r.Site, r.Unit.Name}).Counts} {
 		for _, m := range measures {
 			counts[m]++
 		}
@@ -350,7 +342,7 @@ func (t *tally) addCase(r *cases.Row, measures []string) {
 func (t *tally) runQuery(ctx context.Context, filter string, aggregate *wire.Figure) (*query.Answer, error) {
 	all := &query.Answer{Figures: &wire.Figures{}}
 	for _, part := range t.queried {
-		a, err := t.askSites(ctx, filter, part, aggregate)
+		a, err := t.askSites(ctx, t.top, !t.topOnly, filter, part, aggregate)
 		if err != nil {
 			return nil, err
 		}
@@ -373,7 +365,9 @@ func (t *tally) addMissing(site identity.Site) {
 	}
 }
 
-func (t *tally) askSites(ctx context.Context, filter string, part span, aggregate *wire.Figure) (*query.Answer, error) {
+func (t *tally) askSites(
+	ctx context.Context, top identity.Site, withSubtree bool, filter string, part span, aggregate *wire.Figure,
+) (*query.Answer, error) {
 	// Every query passes here, so none can forget the unit.
 	if t.unit != nil {
 		filter = t.unit.restrictFilter(filter)
@@ -381,8 +375,8 @@ func (t *tally) askSites(ctx context.Context, filter string, part span, aggregat
 	return t.Query(ctx, &wire.Query{
 		Id:          []byte(rand.Text()[:wire.IDBytes]),
 		Asker:       t.Site.String(),
-		Scope:       t.top.String(),
-		Subtree:     !t.topOnly,
+		Scope:       top.String(),
+		Subtree:     withSubtree,
 		Expr:        filter,
 		Since:       part.from.UnixNano(),
 		Until:       part.to.UnixNano(),
@@ -412,14 +406,8 @@ func (t *tally) countAlerts(ctx context.Context) error {
 		for _, s := range a.Sites {
 			t.regionCounts(identity.Site(s.GetSite()))[measure] += int64(s.GetMatched())
 		}
-		for _, v := range a.Figures.GetValues() {
-			names := []string{v.GetValue()}
-			// The value of unitField may be a JSON list of unit names. Any other value fails to parse, and is used as
-			// the name itself.
-			_ = json.Unmarshal([]byte(v.GetValue()), &names)
-			unit := t.unitRow(strings.Join(names, "、"))
-			unit.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
-			unit.Counts[measure] += int64(v.GetCount())
+		if err := t.addQueriedUnits(ctx, measure, filter, a); err != nil {
+			return err
 		}
 	}
 	if t.queriesExpiredAlerts() {
@@ -466,6 +454,7 @@ func (t *tally) newPreviousTally() (*tally, error) {
 	}
 	previous.view = t.view
 	previous.unit = t.unit
+	previous.units = nil
 	return previous, nil
 }
 
@@ -526,9 +515,10 @@ func (t *tally) sortRows() {
 			return cmp.Compare(a.Scope+a.Name, b.Scope+b.Name)
 		}
 	}
-	delete(t.units, "")
 	t.Units = nil
-	for _, u := range t.units {
+	names := t.nameUnits()
+	for key, u := range t.units {
+		u.Name = names[key]
 		t.Units = append(t.Units, *u)
 	}
 	slices.Sort(t.Missing)

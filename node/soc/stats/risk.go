@@ -50,20 +50,22 @@ func (t *tally) risk(ctx context.Context) (*Risk, error) {
 		return nil, fmt.Errorf("count the vulnerabilities: %w", err)
 	}
 	for key, n := range found {
-		for _, counts := range []Counts{t.Total, t.regionCounts(key.site), t.unitRow(key.unit).Counts} {
+		for _, counts := range []Counts{t.Total, t.regionCounts(key.site), t.unitRow(unitKey{key.site, key.unit}).Counts} {
 			counts[Findings] += n
 		}
 	}
 	out := &Risk{Regions: make([]RiskRow, len(t.Regions))}
 	units := map[string]*RiskRow{}
+	names := t.nameUnits()
 	for key, n := range found {
-		if units[key.unit] == nil {
-			units[key.unit] = &RiskRow{Name: key.unit}
+		name := names[unitKey{key.site, key.unit}]
+		if units[name] == nil {
+			units[name] = &RiskRow{Name: name}
 		}
 		out.Total.add(key.level, n)
 		region := slices.IndexFunc(t.Regions, func(r Row) bool { return t.inScope(r.Scope, key.site) })
 		out.Regions[region].add(key.level, n)
-		units[key.unit].add(key.level, n)
+		units[name].add(key.level, n)
 	}
 	// A final row without a name collects the vulnerabilities that have no unit, and those of the units beyond
 	// unitsMax.

@@ -11,6 +11,7 @@ package stats
 
 import (
 	"cmp"
+	"maps"
 	"slices"
 	"strconv"
 	"time"
@@ -159,10 +160,15 @@ type Summary struct {
 type Row struct {
 	Name   string `json:"name"`
 	Scope  string `json:"scope,omitempty" doc:"of a region, for the search"`
-	Filter string `json:"filter,omitempty" doc:"of a unit: finds its alerts"`
+	Filter string `json:"filter,omitempty" doc:"of a unit: finds its alerts at its site"`
+	Site   string `json:"site,omitempty" doc:"of a unit: whose directory has it"`
+	Unit   string `json:"unit,omitempty" doc:"its own name; name adds the site if another site has a unit of that name"`
 	Counts Counts `json:"counts"`
 	NoData bool   `json:"no_data,omitempty" doc:"no site of the region has data of the period"`
 }
+
+// key identifies a row in the statistics of any time.
+func (r *Row) key() string { return r.Scope + r.Site + cmp.Or(r.Unit, r.Name) }
 
 // Value is a named count, such as the alerts of one day or one category.
 type Value struct {
@@ -262,12 +268,24 @@ func (s *Summary) Compare(newer *Summary) Check {
 	compare("", s.Total, newer.Total)
 	newerCounts := map[string]Counts{}
 	for _, r := range slices.Concat(newer.Regions, newer.Units) {
-		newerCounts[r.Scope+r.Name] = r.Counts
+		newerCounts[r.key()] = r.Counts
+	}
+	// The reports of release 0.7.0 and earlier have one row for all units of a name.
+	for _, r := range newer.Units {
+		if r.Site == "" {
+			continue
+		}
+		sum := Counts{}
+		maps.Copy(sum, newerCounts[r.Unit])
+		for measure, n := range r.Counts {
+			sum[measure] += n
+		}
+		newerCounts[r.Unit] = sum
 	}
 	for _, r := range slices.Concat(s.Regions, s.Units) {
 		// The row without a name is only the remainder of the total, and is not compared.
 		if r.Name != "" {
-			compare(r.Name, r.Counts, newerCounts[r.Scope+r.Name])
+			compare(r.Name, r.Counts, newerCounts[r.key()])
 		}
 	}
 	return c

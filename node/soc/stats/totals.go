@@ -116,7 +116,7 @@ func (t *tally) addAlertsOfDay(key daily.SiteDay, totals *daily.Totals, rows []C
 		levels[c.Level-1] += c.Count
 		t.categories[c.Category] += c.Count
 		if c.Unit != "" {
-			t.addAlertsOfUnit(c)
+			t.addAlertsOfUnit(key.Site, c)
 		}
 	}
 	t.alertsByDay[key.Day] = levels
@@ -135,8 +135,8 @@ func (t *tally) addAlertsOfDay(key daily.SiteDay, totals *daily.Totals, rows []C
 	}
 }
 
-func (t *tally) addAlertsOfUnit(c daily.AlertCount) {
-	row := t.unitRow(c.Unit)
+func (t *tally) addAlertsOfUnit(site identity.Site, c daily.AlertCount) {
+	row := t.unitRow(unitKey{site, c.Unit})
 	if row.Filter == "" {
 		row.Filter = formatUnitFilter(c.Unit)
 	}
@@ -189,7 +189,7 @@ func (t *tally) findUndelivered(ctx context.Context) error {
 }
 
 func (t *tally) compareWithSites(ctx context.Context, part span, counted map[identity.Site]int64) error {
-	answer, err := t.askSites(ctx, "*", part, nil)
+	answer, err := t.askSites(ctx, t.top, !t.topOnly, "*", part, nil)
 	if err != nil {
 		return err
 	}

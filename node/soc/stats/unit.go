@@ -2,13 +2,19 @@ package stats
 
 import (
 	"cmp"
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
 	"strings"
+	"sync"
 
+	"fengsui/cascade/query"
+	"fengsui/cascade/wire"
+	"fengsui/federation/task"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/directory"
@@ -111,4 +117,85 @@ func formatUnitFilter(name string) string {
 	encoder.SetEscapeHTML(false)
 	_ = encoder.Encode([]string{name}) // a list of strings can always be encoded
 	return fmt.Sprintf("%s:=%q", unitField, strings.TrimSpace(list.String()))
+}
+
+// unitKey identifies a unit. Many counties have a unit of the same name.
+type unitKey struct {
+	site identity.Site
+	name string
+}
+
+// unitRow returns the row of a unit. What is added to the row of no unit is not kept.
+func (t *tally) unitRow(key unitKey) *Row {
+	if row := t.units[key]; row != nil {
+		return row
+	}
+	row := &Row{Site: key.site.String(), Unit: key.name, Counts: Counts{}}
+	if key.name != "" && t.units != nil {
+		t.units[key] = row
+	}
+	return row
+}
+
+// nameUnits returns the name of each unit's row. It adds the site to a name that several sites use.
+func (t *tally) nameUnits() map[unitKey]string {
+	sitesByName := map[string]int{}
+	for key := range t.units {
+		sitesByName[key.name]++
+	}
+	names := map[unitKey]string{}
+	for key := range t.units {
+		names[key] = key.name
+		if sitesByName[key.name] > 1 {
+			names[key] += "（" + t.siteName(key.site) + "）"
+		}
+	}
+	return names
+}
+
+// addQueriedUnits adds the alerts of an answer to the rows of their units. The answer adds up the units of all sites by
+// name, so if several sites have alerts, each of them is asked alone.
+func (t *tally) addQueriedUnits(ctx context.Context, measure, filter string, all *query.Answer) error {
+	if t.units == nil || len(all.Figures.GetValues()) == 0 {
+		return nil
+	}
+	var sites []identity.Site
+	for _, s := range all.Sites {
+		if site := identity.Site(s.GetSite()); s.GetMatched() > 0 && !slices.Contains(sites, site) {
+			sites = append(sites, site)
+		}
+	}
+	if len(sites) == 1 {
+		t.addUnitValues(measure, sites[0], all.Figures.GetValues())
+		return nil
+	}
+	const maxParallelQueries = 8
+	var mu sync.Mutex
+	var failure error
+	for batch := range slices.Chunk(sites, maxParallelQueries) {
+		task.Each(ctx, batch, func(ctx context.Context, site identity.Site) {
+			for _, part := range t.queried {
+				a, err := t.askSites(ctx, site, false /* withSubtree */, filter, part, &wire.Figure{Field: unitField, Top: unitsMax})
+				mu.Lock()
+				failure = cmp.Or(failure, err)
+				if err == nil {
+					t.addUnitValues(measure, site, a.Figures.GetValues())
+				}
+				mu.Unlock()
+			}
+		})
+	}
+	return cmp.Or(failure, ctx.Err())
+}
+
+func (t *tally) addUnitValues(measure string, site identity.Site, values []*wire.Value) {
+	for _, v := range values {
+		names := []string{v.GetValue()}
+		// The value of unitField may be a JSON list of unit names. Any other value fails to parse, and is used as the
+		// name itself.
+		_ = json.Unmarshal([]byte(v.GetValue()), &names)
+		row := t.unitRow(unitKey{site, strings.Join(names, "、")})
+		row.Filter = fmt.Sprintf("%s:=%q", unitField, v.GetValue())
+		row.Counts[measure] += int64(v.GetCount())
+	}
 }

@@ -26,12 +26,13 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
   // The statistics of one unit have that unit as their only row, or no row if all counts are zero.
   const unit = stats.unit ? stats.units?.[0] : unitRow
   if (stats.unit && !unit) return
-  const scope = row?.scope ?? stats.scope
+  const scope = row?.scope ?? (unit?.site ? `${unit.site}!` : stats.scope)
+  const unitName = unit?.unit ?? unit?.name
   // These two measures count vulnerabilities. "mended" is the API's state for a fixed one.
   if (measure === 'findings' || measure === 'fixed')
     return {
       path: '/risk/weaknesses',
-      query: { scope, q: unit?.name, state: measure === 'fixed' ? 'mended' : undefined },
+      query: { scope, q: unitName, state: measure === 'fixed' ? 'mended' : undefined },
     }
   const query = { from: stats.period.from, to: stats.until, scope }
   if (measure === 'groups' || measure === 'hits') return { path: '/alerts', query }
@@ -41,7 +42,7 @@ export function drillDownLink(stats: Stats, measure?: string, row?: Schemas['Sta
   // An alert counts as taken once a person has claimed it, marked it as a false alarm or closed it.
   if (measure === 'taken') return { path: '/alerts', query: { ...query, state: ['taken', 'false', 'done'] } }
   const countsCases = measure !== 'alerts' && measure !== 'high'
-  if (countsCases) return { path: '/reports/cases', query: { ...query, measure, unit: unit?.name } }
+  if (countsCases) return { path: '/reports/cases', query: { ...query, measure, unit: unitName } }
   if (unit && !unit.filter) return
   return {
     path: '/search',
