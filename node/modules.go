@@ -137,7 +137,7 @@ func assemble(opt Options) *Node {
 		compromisemod.New(n.policy, masking, n.detection, blocking, dispatch, triage, verdicts, cases, intel, work))
 	hunts := addModule(n, retrohuntmod.New(n.tree, n.policy, masking, enrichment, n.detection, search, triage, intel, verdicts))
 	vulns := addModule(n,
-		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, verdicts))
+		vulnmgmtmod.New(n.policy, enrichment, n.detection, dispatch, triage, cases, intel, assets, verdicts, n.tree))
 	notices := addModule(n, noticesmod.New(n.tree, blocking, search, verdicts, cases, intel, hunts, vulns))
 	work.Hooks.IsReplyOutdated = notices.IsReplyOutdated
 	// The report module is created earlier, so it receives these dependencies through hooks.

@@ -25,6 +25,9 @@ const (
 	VulnUnticketed // a severe vulnerability has long had no ticket
 	Ticketed
 	Overdue // has an overdue ticket
+	// Unwatched means that its site has no source of traffic or logs, so that no attack would be seen. It describes the
+	// site, and has no name among the marks of an asset.
+	Unwatched
 )
 
 // markNames holds the external name of each mark, in bit order. Some differ from the Go names: "surveyed" is Scanned,
@@ -87,9 +90,9 @@ type measure struct {
 // measures are deliberately not configurable, because scores are comparable only if they are computed in the same way.
 // The measures of one part must be adjacent.
 var measures = []measure{
-	{part: "threat", name: "attacked", required: Attacked, points: 30},
-	{part: "threat", name: "targeted", required: Attacked | Vulnerable, points: 30},
-	{part: "threat", name: "fallen", required: Compromised, points: 40},
+	{part: "threat", name: "attacked", exempt: Unwatched, required: Attacked, points: 30},
+	{part: "threat", name: "targeted", exempt: Unwatched, required: Attacked | Vulnerable, points: 30},
+	{part: "threat", name: "fallen", exempt: Unwatched, required: Compromised, points: 40},
 	{part: "asset", name: "unregistered", required: Unregistered, points: 40},
 	{part: "asset", name: "unowned", exempt: Unregistered, required: Unowned, points: 20},
 	{part: "asset", name: "important_reachable", population: Important, required: Reachable, points: 40},
@@ -99,7 +102,7 @@ var measures = []measure{
 	{part: "weakness", name: "surveyed_exploitable", population: Scanned | Exploitable, required: Exploitable, points: 30},
 	{part: "data", name: "data_exposed", population: HoldsData, required: Exposed, points: 30},
 	{part: "data", name: "data_weak", population: HoldsData, required: Vulnerable, points: 40},
-	{part: "data", name: "data_attacked", population: HoldsData, required: Attacked, points: 30},
+	{part: "data", name: "data_attacked", population: HoldsData, exempt: Unwatched, required: Attacked, points: 30},
 	{part: "response", name: "unanswered", population: Attacked, required: AlertUnclaimed, points: 40},
 	{part: "response", name: "untended", population: Vulnerable, required: VulnUnticketed, points: 30},
 	{part: "response", name: "overdue", population: Ticketed, required: Overdue, points: 30},

@@ -366,3 +366,17 @@ func TestALargeSnapshotIsRenewedWithoutMakingCallersWait(t *testing.T) {
 	ageSnapshot(maxSnapshotAge)
 	wantAssets(count + 2)
 }
+
+func TestASiteWithoutASourceHasNoThreatScore(t *testing.T) {
+	for _, isAttacked := range []bool{false, true} {
+		s := newSite(t, county)
+		s.cfg.ListUnwatched = func() ([]identity.Site, error) { return []identity.Site{county}, nil }
+		if isAttacked {
+			s.alert("1", "10.1.5.6", "203.0.113.9", correlate.Control)
+		}
+		threat := vulnmgmttest.Must(s.Overview(t.Context(), "")).Parts[0]
+		if hasScore := threat.Score != nil; threat.Name != "threat" || hasScore != isAttacked {
+			t.Errorf("attacked: %t: got %+v, want a score only if alerts show that the site is watched", isAttacked, threat)
+		}
+	}
+}

@@ -35,6 +35,8 @@ type Config struct {
 	Docs            *docstore.Store                              // holds the risks that assessors have entered
 	Jobs            *background.Runner
 	Logger          *slog.Logger
+	// ListUnwatched returns the sites that have no source of traffic or logs. It may be nil.
+	ListUnwatched func() ([]identity.Site, error)
 	// EachCompromised calls the function for every compromised host in a scope. Either addr or name may be missing.
 	EachCompromised func(scope string, visit func(site identity.Site, addr netip.Addr, name string)) error
 }

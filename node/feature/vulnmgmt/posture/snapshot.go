@@ -122,6 +122,9 @@ func (svc *Service) buildSnapshot(ctx context.Context, scope string) (*snapshot,
 	if err := errors.Join(svc.addAlerts(ctx, snap), svc.addTickets(ctx, snap)); err != nil {
 		return nil, err
 	}
+	if err := svc.markUnwatched(snap); err != nil {
+		return nil, err
+	}
 	slices.SortFunc(snap.assets, func(a, b *assetState) int { return a.compare(b.assetKey) })
 	// The assets are now sorted by site. Evaluate the consecutive assets of each site together.
 	for rest := snap.assets; len(rest) > 0; {
@@ -285,6 +288,27 @@ func (svc *Service) addTickets(ctx context.Context, snap *snapshot) error {
 			}
 			return true
 		})
+}
+
+// markUnwatched marks the assets of the sites that have no source, unless alerts show that something has watched them.
+func (svc *Service) markUnwatched(snap *snapshot) error {
+	if svc.cfg.ListUnwatched == nil {
+		return nil
+	}
+	sites, err := svc.cfg.ListUnwatched()
+	isUnwatched := map[identity.Site]bool{}
+	for _, site := range sites {
+		isUnwatched[site] = true
+	}
+	for _, s := range snap.assets {
+		if s.marks&(risk.Attacked|risk.Compromised) != 0 {
+			delete(isUnwatched, s.site)
+		}
+	}
+	for _, s := range snap.assets {
+		s.marks.Set(risk.Unwatched, isUnwatched[s.site])
+	}
+	return err
 }
 
 // evaluateSite finds the attack paths among the assets of one site, and then rates and counts the assets.

@@ -4,6 +4,7 @@ package vulnmgmtmod
 import (
 	"context"
 	"net/netip"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
@@ -26,6 +27,7 @@ import (
 	"fengsui/node/siem/enrich/enrichmod"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/policymod"
+	"fengsui/node/site/tree"
 	"fengsui/node/soc/cases/casesmod"
 	"fengsui/node/soc/compromise/verdictmod"
 	"fengsui/node/soc/dispatch/dispatchmod"
@@ -36,6 +38,7 @@ import (
 // Module implements module.Module.
 type Module struct {
 	*module.Host
+	tree        *tree.Tree
 	policy      *policymod.Module
 	enrich      *enrichmod.Module
 	detection   *detectionmod.Module
@@ -62,9 +65,10 @@ type Hooks struct {
 func New(
 	policy *policymod.Module, enrich *enrichmod.Module, detection *detectionmod.Module, dispatch *dispatchmod.Module,
 	triage *triagemod.Module, cases *casesmod.Module, intel *threatintelmod.Module, assets *assetsmod.Module,
-	compromised *verdictmod.Module,
+	compromised *verdictmod.Module, siteTree *tree.Tree,
 ) *Module {
 	m := &Module{
+		tree:        siteTree,
 		policy:      policy,
 		enrich:      enrich,
 		detection:   detection,
@@ -131,6 +135,7 @@ func (m *Module) open(h *module.Host) error {
 		Jobs:            m.Jobs,
 		Logger:          log,
 		Listed:          m.listedByIntel,
+		ListUnwatched:   m.listUnwatched,
 		EachCompromised: m.compromised.Service.EachCompromised,
 		// The zero Person lists the alerts on behalf of no particular user.
 		Alerts: func(ctx context.Context, f triage.Filter) (triage.Listing, error) {
@@ -223,4 +228,20 @@ func (m *Module) KeyPeriod() bool {
 	cycle, err := m.svc.Cycle(context.Background())
 	// Period is the case number of the key period or exercise that is in force, if there is one.
 	return err == nil && cycle.Period != ""
+}
+
+// listUnwatched returns the sites that report no running source, and have no probe that has one.
+func (m *Module) listUnwatched() (sites []identity.Site, _ error) {
+	root, err := m.tree.View()
+	if err != nil {
+		return nil, err
+	}
+	hasSource := func(s api.TopologySite) bool { return s.ThirdParty || s.Health.Captures+s.Health.Inputs > 0 }
+	isWatchingProbe := func(s api.TopologySite) bool { return s.Probe && hasSource(s) }
+	for site := range root.All() {
+		if !hasSource(site) && !slices.ContainsFunc(site.Children, isWatchingProbe) {
+			sites = append(sites, identity.Site(site.Site))
+		}
+	}
+	return sites, nil
 }
