@@ -136,6 +136,10 @@ func (svc *Service) messageOf(n *cases.Notice) notify.Message {
 		// receipts.
 		NeedsConfirmation: n.Case.Kind == cases.KindIncident && n.Urgent && !n.IsDeadline && len(n.Roles) == 0,
 	}
+	// The title becomes the subject of a mail, which must say which ticket it is about.
+	if n.Case.Kind == cases.KindTicket && n.Case.Title != "" {
+		m.Title = notify.Text{ZH: n.Case.Title + "（" + n.Title.ZH + "）", EN: n.Case.Title + " (" + n.Title.EN + ")"}
+	}
 	// A case of the kind KindPeriod declares a time of heightened protection. Its notices are sent as warnings.
 	if n.Case.Kind == cases.KindPeriod {
 		m.Kind = string(cases.KindWarning)

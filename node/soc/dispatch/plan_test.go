@@ -120,3 +120,11 @@ func TestAMessageToAWholeUnitReachesEachOfItsPeople(t *testing.T) {
 		t.Errorf("the message: %+v", notices[0].Message)
 	}
 }
+
+func TestAMessageAboutATicketHasItsTitle(t *testing.T) {
+	o := underPlan(t, "")
+	n := cases.Notice{Title: cases.Word{ZH: "发出通告", EN: "notice sent"}, Case: cases.Row{Kind: cases.KindTicket, Title: "后台弱口令"}}
+	if got := o.messageOf(&n).Title.ZH; got != "后台弱口令（发出通告）" {
+		t.Errorf("got the title %q, want that of the ticket", got)
+	}
+}
