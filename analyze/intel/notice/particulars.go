@@ -9,17 +9,22 @@ import (
 	"fengsui/internal/strutil"
 )
 
+const officialNumber = `\p{Han}{1,12}[〔\[【（(]20\d\d[〕\]】）)] ?第? ?\d+ ?号`
+
 const organization = `[\p{Han}（）]{2,30}(?:中心|办公室|网信办|委员会|局|厅|总队|支队|大队|平台|部|政府|公司|研究院)`
 
 var (
 	vulnerabilityNumber = lazyregexp.New(`(?i)(CVE|CNVD(?:-C)?|CNNVD)[-–—_ ]{1,2}(\d{4}|\d{6})[-–—_] ?(\d{3,8})`)
 	// documentNumber matches the forms 网安通〔2027〕3号, 第2027001期 and a field with a code.
-	documentNumber = lazyregexp.New(`^[（(]?(\p{Han}{1,12}[〔\[【（(]20\d\d[〕\]】）)] ?第? ?\d+ ?号)|` +
+	documentNumber = lazyregexp.New(`^(?:` + organization + `\s+)?[（(]?(` + officialNumber + `)|` +
 		`(?:公告|通报|预警|通知|文件|^)编号: ?([A-Za-z\d][\w-]{3,40})|((?:20\d\d ?年 ?)?第 ?\d+ ?期)`)
 	titleForm   = lazyregexp.New(`关于.+的\p{Han}{1,8}$|(?:通报|通知|公告|提示|预警|报告|函|通告)(?:[（(].*[）)])?$`)
 	issuerField = lazyregexp.New(`^(?:发文|发布|通报|编制|报送)(?:单位|机关|机构): ?(` + organization + `)|^来源: ?(` + organization + `)`)
 	issuerLine  = lazyregexp.New(`^(` + organization + `)(?:文件|[（(]盖?章[）)])?\s*(?:20\d\d ?年.*日(?:印发)?)?$`)
-	issuerActs  = lazyregexp.New(`(?:^|[，。])(?:近期|近日|据)?(` + organization + `)` +
+	// issuerWithNumber matches a letterhead that has the document number in the same line.
+	issuerWithNumber = lazyregexp.New(`^(` + organization + `)\s+` + officialNumber + `$`)
+
+	issuerActs = lazyregexp.New(`(?:^|[，。])(?:近期|近日|据)?(` + organization + `)` +
 		`(?:[（(][A-Z/]+[）)])?(?:通过\p{Han}+?)?(?:监测|发现|收录|发布)`)
 	dateLine = lazyregexp.New(`^(?:20\d\d ?年|二[〇○零]).{1,12}日$`)
 	// sharingRule matches words with which a sentence speaks of its own document.
@@ -119,6 +124,9 @@ func findIssuer(texts []string) (letterhead string) {
 		}
 		if m := issuerField.FindStringSubmatch(text); m != nil {
 			return m[1] + m[2]
+		}
+		if m := issuerWithNumber.FindStringSubmatch(text); m != nil && i < headLinesMax && letterhead == "" {
+			letterhead = m[1]
 		}
 		m := issuerLine.FindStringSubmatch(text)
 		switch {

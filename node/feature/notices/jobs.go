@@ -56,7 +56,7 @@ type starter struct {
 }
 
 func (s *starter) pass(ctx context.Context) error {
-	rows, err := s.cfg.Cases.ListOpenNotices(ctx)
+	rows, err := s.cfg.Cases.ListFollowedNotices(ctx)
 	searched := map[string]time.Time{}
 	for i := range rows {
 		row := &rows[i]
@@ -120,8 +120,17 @@ func (s *schedule) addRetry(site identity.Site) {
 	}
 }
 
+// owesSearch reports whether a site that the record names has yet to finish a search. Closing does not excuse it.
+func (s *schedule) owesSearch(code identity.Site) bool {
+	site := s.record.sites[code]
+	if site == nil || site.answer != nil && site.answer.Extent == refused {
+		return false
+	}
+	return site.answer == nil || site.answer.Extent != inFull || s.retries[code] != nil
+}
+
 func (f *follower) pass(ctx context.Context) error {
-	rows, err := f.cfg.Cases.ListOpenNotices(ctx)
+	rows, err := f.cfg.Cases.ListFollowedNotices(ctx)
 	if err != nil || len(rows) == 0 {
 		clear(f.schedules)
 		return err
@@ -149,7 +158,7 @@ func (f *follower) pass(ctx context.Context) error {
 // refresh reads the record unless it is current. Only this job writes to one that is carried out and searched.
 func (f *follower) refresh(ctx context.Context, row *cases.Row, s *schedule) error {
 	old := s.record
-	isSettled := old != nil && (old.decision == nil || old.outcome != nil && !old.awaitsFirstSearch())
+	isSettled := old != nil && (old.decision == nil || (old.outcome != nil || !old.Closed.IsZero()) && !old.awaitsFirstSearch())
 	if isSettled && old.Changed.Equal(row.Changed) {
 		return nil
 	}
@@ -171,7 +180,7 @@ func (f *follower) follow(ctx context.Context, row *cases.Row, s *schedule, site
 		return err
 	}
 	var err error
-	if r := s.record; r.outcome == nil && time.Since(r.decision.At) > takeOverDelay {
+	if r := s.record; r.outcome == nil && r.Closed.IsZero() && time.Since(r.decision.At) > takeOverDelay {
 		err = f.carryOut(ctx, r)
 	}
 	// An order that keeps failing must not stop the search.
@@ -183,12 +192,15 @@ func (f *follower) followSearch(ctx context.Context, s *schedule, sites []api.To
 	if len(r.listSearchedValues()) == 0 || r.awaitsFirstSearch() {
 		return nil
 	}
-	if time.Since(r.decision.At) < followDuration {
+	if r.Closed.IsZero() && time.Since(r.decision.At) < followDuration {
 		if err := f.searchAgain(ctx, s, sites); err != nil {
 			return err
 		}
 	}
 	for _, site := range sites {
+		if !r.Closed.IsZero() && !s.owesSearch(identity.Site(site.Site)) {
+			continue
+		}
 		if err := f.retrySite(ctx, s, site); err != nil {
 			return err
 		}

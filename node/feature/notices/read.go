@@ -31,6 +31,8 @@ type Source struct {
 	Text  string          `json:"text,omitempty" doc:"a notice in prose, or a list of indicators"`
 	File  *api.PolicyFile `json:"file,omitempty" doc:"instead of text: a text, Word, WPS, table, PDF or mail file"`
 	Title string          `json:"title,omitempty" maxLength:"200" doc:"default: that of the notice"`
+
+	DocumentNumber string `json:"document_number,omitempty" maxLength:"100" doc:"default: that of the notice"`
 }
 
 // Value is a value of a notice, with what an act would do with it if it is ticked.
@@ -97,7 +99,7 @@ func (svc *Service) read(ctx context.Context, source Source) (*record, []byte, e
 	// The same notice is one record, whether it was pasted or read from a file.
 	text := []byte(strings.TrimSpace(strings.ReplaceAll(file.Text, "\r\n", "\n")) + "\n")
 	r := &record{values: file.Candidates, heading: Heading{
-		DocumentNumber:       cleanLine(file.Number, 100),
+		DocumentNumber:       cmp.Or(cleanLine(source.DocumentNumber, 100), cleanLine(file.Number, 100)),
 		Issuer:               cleanLine(file.Issuer, 100),
 		TLP:                  file.TLP,
 		VulnerabilityNumbers: file.Vulnerabilities,

@@ -3,6 +3,7 @@ package notices
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -32,12 +33,13 @@ type Reply struct {
 	At         time.Time `json:"at"`
 	Signer     string    `json:"signer" doc:"as printed"`
 	SM3        string    `json:"sm3" doc:"of the Word file, which the record holds"`
-	IsOutdated bool      `json:"outdated,omitempty" doc:"the findings have changed since"`
+	Addressee  string    `json:"to,omitempty" doc:"as the signer gave it"`
+	IsOutdated bool      `json:"outdated,omitempty" doc:"a fact that it states has changed since"`
 }
 
 // SignRequest signs the reply as it stands.
 type SignRequest struct {
-	Addressee string                    `json:"to,omitempty" maxLength:"100" doc:"default: the notice's issuer"`
+	Addressee string                    `json:"to,omitempty" maxLength:"100" doc:"default: that of the last reply, or the notice's issuer"`
 	Findings  string                    `json:"findings,omitempty" maxLength:"64" doc:"as the signer saw them"`
 	Approval  *approval.OfflineApproval `json:"approval,omitempty" doc:"instead of the caller's signature"`
 }
@@ -67,14 +69,18 @@ func (svc *Service) SignReply(ctx context.Context, who cases.Caller, number stri
 	if err != nil {
 		return View{}, err
 	}
-	doc, err := svc.draftReply(&v, cleanLine(in.Addressee, 100))
+	addressee := cleanLine(in.Addressee, 100)
+	if v.Reply != nil {
+		addressee = cmp.Or(addressee, v.Reply.Addressee)
+	}
+	doc, err := svc.draftReply(&v, addressee)
 	if err != nil {
 		return View{}, err
 	}
 	if in.Findings != "" && in.Findings != v.Findings {
 		return View{}, api.Problemf(api.CodeConflict, "look at them again", "the findings have changed; nothing was signed")
 	}
-	reply := &signedReply{Reply: Reply{At: time.Now().UTC()}, Findings: v.Findings}
+	reply := &signedReply{Reply: Reply{At: time.Now().UTC(), Addressee: addressee}, Findings: v.Findings}
 	if err := svc.sign(ctx, who, doc, in.Approval, reply); err != nil {
 		return View{}, err
 	}
@@ -136,11 +142,7 @@ func (svc *Service) draftReply(v *View, addressee string) (*printdoc.Document, e
 		w.blocks = append(w.blocks, printdoc.Block{Line: []string{addressee + "："}})
 	}
 	w.writeIntroduction()
-	w.writeFindings()
-	w.writeMeasures()
-	w.writeVulnerabilities()
-	w.writeOpenPoints()
-	w.writeValues()
+	w.writeFacts()
 	return &printdoc.Document{
 		Title: "关于《" + v.Title + "》的排查处置情况反馈", Number: v.Number,
 		Issuer: w.nameSite(svc.cfg.Cases.Log.Site), Date: printdoc.Date(time.Now()), Blocks: w.blocks,
@@ -153,6 +155,45 @@ type replyWriter struct {
 	names    map[identity.Site]string
 	blocks   []printdoc.Block
 	sections int
+}
+
+// writeFacts writes all of the reply but its addressee and its date.
+func (w *replyWriter) writeFacts() {
+	w.writeFindings()
+	w.writeMeasures()
+	w.writeVulnerabilities()
+	w.writeOpenPoints()
+	w.writeValues()
+}
+
+// hashFacts returns a digest of the text of the reply, so that it covers every fact that the reply states. It leaves out
+// the days that sites hold after the act, which grow with time alone.
+func (v *View) hashFacts() string {
+	if v.Act == nil {
+		return ""
+	}
+	fixed := *v
+	fixed.Sites = slices.Clone(v.Sites)
+	lastDay := beijing.Format(v.Act.At, time.DateOnly)
+	for i := range fixed.Sites {
+		s := &fixed.Sites[i]
+		s.Traffic, s.Logs = cutDays(s.Traffic, lastDay), cutDays(s.Logs, lastDay)
+		s.Days = len(listDays(s.Traffic, s.Logs))
+	}
+	w := &replyWriter{View: &fixed}
+	w.writeFacts()
+	text, _ := json.Marshal(w.blocks) // they hold only texts, numbers and truth values
+	return fmt.Sprintf("%.16x", gmcrypto.SM3(text))
+}
+
+// cutDays returns the days up to last.
+func cutDays(ranges []DayRange, last string) (kept []DayRange) {
+	for _, r := range ranges {
+		if r.From <= last {
+			kept = append(kept, DayRange{From: r.From, To: min(r.To, last)})
+		}
+	}
+	return kept
 }
 
 func (w *replyWriter) nameSite(code identity.Site) string {
@@ -280,7 +321,7 @@ func (w *replyWriter) writeMeasures() {
 	}
 	w.addHeading("处置情况")
 	for _, o := range w.Orders {
-		if o.Targets == 0 {
+		if o.Outcome.State == blockstate.OutcomeEnded {
 			w.addText("此前下达的封禁指令已结束。")
 			continue
 		}
@@ -292,21 +333,40 @@ func (w *replyWriter) writeMeasures() {
 	if n := w.countValues(func(v *Value) bool { return v.IsWatched }); n > 0 {
 		w.addText("%d 项威胁指标已纳入持续监测。", n)
 	}
-	table := &printdoc.Table{Caption: "各站点处置情况", Columns: []string{"站点", "封禁", "主机处置"}}
+	table := &printdoc.Table{Caption: "各站点处置情况", Columns: []string{"站点", "封禁", "主机处置", "站点说明"}}
 	for _, s := range w.Sites {
 		block := "—"
 		if s.Block != nil {
 			block = s.Block.Describe().ZH
 		}
-		var work []string
+		var remarks []string
 		for _, t := range s.Tickets {
-			work = append(work, strings.TrimSuffix(t.Describe().ZH+"："+cleanLine(t.Text, 500), "："))
+			if t.Text != "" {
+				remarks = append(remarks, cleanLine(t.Text, 500))
+			}
 		}
-		if s.Block != nil || len(work) > 0 {
-			table.Rows = append(table.Rows, []string{s.Name, block, cmp.Or(strings.Join(work, "；"), "—")})
+		if s.Block != nil || len(s.Outcomes) > 0 {
+			work := cmp.Or(countOutcomes(s.Outcomes).ZH, "—")
+			table.Rows = append(table.Rows, []string{s.Name, block, work, cmp.Or(strings.Join(remarks, "；"), "—")})
 		}
 	}
 	w.addTable(table)
+	w.writeOutcomes()
+}
+
+func (w *replyWriter) writeOutcomes() {
+	table := &printdoc.Table{Caption: "命中主机的处置结果", Columns: []string{"站点", "主机", "结果"}}
+	for i := range w.Sites {
+		for _, h := range w.Sites[i].Outcomes {
+			table.Rows = append(table.Rows, []string{w.Sites[i].Name, h.Label(), h.Text.ZH})
+		}
+	}
+	total := len(table.Rows)
+	table.Rows = table.Rows[:min(total, maxPrintedHits)]
+	w.addTable(table)
+	if total > maxPrintedHits {
+		w.addText("命中主机共 %d 台，上表列出前 %d 台。", total, maxPrintedHits)
+	}
 }
 
 func (w *replyWriter) writeVulnerabilities() {
@@ -334,25 +394,36 @@ func (w *replyWriter) writeVulnerabilities() {
 	w.addTable(table)
 }
 
-func (w *replyWriter) writeOpenPoints() {
-	var lines []string
-	add := func(format string, isWanted func(*Site) bool) {
+// listOpenPoints returns all that the reply must name as not done.
+func (w *replyWriter) listOpenPoints() (points []OpenPoint) {
+	add := func(id, zh, en string, isWanted func(*Site) bool) {
 		if names := w.listSiteNames(isWanted); len(names) > 0 {
-			lines = append(lines, fmt.Sprintf(format, strings.Join(names, "、")))
+			text := api.Wording{ZH: fmt.Sprintf(zh, strings.Join(names, "、")), EN: fmt.Sprintf(en, strings.Join(names, ", "))}
+			points = append(points, OpenPoint{id, text})
 		}
 	}
-	add("%s未应答，尚未排查。", func(s *Site) bool { return s.State == Waiting })
-	add("%s仅排查了部分记录。", func(s *Site) bool { return s.State == Partial || s.State == Found && !s.IsWhole })
-	add("%s没有可供回查的记录，须另行核实。", func(s *Site) bool { return s.State == NoData || s.State == NotSearched })
-	add("%s尚未反馈命中主机的处置结果。", func(s *Site) bool {
-		return s.State == Found && (len(s.Tickets) == 0 || slices.ContainsFunc(s.Tickets, func(t Ticket) bool { return !t.IsDone }))
-	})
-	add("%s的封禁执行失败。", func(s *Site) bool { return s.Block != nil && s.Block.State == blockstate.OutcomeFailed })
+	add("waiting", "%s未应答，尚未排查。", "Not answered, and not searched: %s.", func(s *Site) bool { return s.State == Waiting })
+	add("partial", "%s仅排查了部分记录。", "Searched in part: %s.",
+		func(s *Site) bool { return s.State == Partial || s.State == Found && !s.IsWhole })
+	add("no_data", "%s没有可供回查的记录，须另行核实。", "No events to search: %s.",
+		func(s *Site) bool { return s.State == NoData || s.State == NotSearched })
+	add("unlisted", "%s还有未列出的命中，须另行核实。", "More hits than are listed: %s.", func(s *Site) bool { return s.IsLowerBound })
+	points = slices.Concat(points, w.listOpenHosts(), w.listOpenBlocks())
 	if n := w.countValues(func(v *Value) bool { return !v.CanSearch }); n > 0 {
-		lines = append(lines, fmt.Sprintf("有 %d 项威胁指标无法在记录中回查，见附表。", n))
+		text := api.Wordingf("有 %d 项威胁指标无法在记录中回查。", "Values that stored events cannot show: %d.", n)
+		points = append(points, OpenPoint{"unsearchable", text})
 	}
 	if w.Warning != "" {
-		lines = append(lines, "通报文件有部分内容未能读取，其中的威胁指标未排查。")
+		text := api.Wording{ZH: "通报文件有部分内容未能读取，其中的威胁指标未排查。", EN: "A part of the notice was not read."}
+		points = append(points, OpenPoint{"unread", text})
+	}
+	return points
+}
+
+func (w *replyWriter) writeOpenPoints() {
+	var lines []string
+	for _, point := range w.listOpenPoints() {
+		lines = append(lines, point.Text.ZH)
 	}
 	if len(lines) > 0 {
 		w.addHeading("尚未完成的事项")

@@ -148,11 +148,10 @@ func (r *record) keepNews(found *result, tickets []cases.Row) bool {
 	return found.Answer != nil || len(hits) > 0 || found.IsLowerBound && !site.isLowerBound
 }
 
-// isRepeated reports whether a host has called out again much later, or after its ticket was closed.
+// isRepeated reports whether a host has called out again much later, or after its site has answered for it.
 func isRepeated(site identity.Site, known, hit prevalence.Sighting, tickets []cases.Row) bool {
-	isClosedBetween := func(ticket cases.Row) bool {
-		return !ticket.Closed.Before(known.Last) && ticket.Closed.Before(hit.Last) &&
-			ticket.HasCampaignHost(cases.CampaignHost{Site: site, Address: hit.Address, Name: hit.Name})
-	}
-	return !hit.IsInbound && (hit.Last.Sub(known.Last) >= minRepeatInterval || slices.ContainsFunc(tickets, isClosedBetween))
+	caller := host{Site: site, Address: hit.Address, Name: hit.Name}
+	_, given := caller.findTicket(tickets)
+	isAnsweredBetween := !given.Answered.IsZero() && !given.Answered.Before(known.Last) && given.Answered.Before(hit.Last)
+	return !hit.IsInbound && (hit.Last.Sub(known.Last) >= minRepeatInterval || isAnsweredBetween)
 }

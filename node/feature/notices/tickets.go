@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,6 +21,11 @@ const (
 	// maxHostsPerEntry keeps the text of one entry within the limit of a case.
 	maxHostsPerEntry = 10
 	maxValuesPerLine = 2
+
+	// A quarter of the time until the reply is kept for writing it, but no more than maxReplyLead.
+	maxReplyLead = 12 * time.Hour
+
+	unknownHostName = "未能识别的主机"
 
 	severityHigh   = 2
 	severityMedium = 3
@@ -42,7 +48,7 @@ func (h *host) label() string {
 	if h.Name != "" && h.Address != "" {
 		return fmt.Sprintf("%.60s（%s）", h.Name, h.Address)
 	}
-	return fmt.Sprintf("%.64s", cmp.Or(h.Name, h.Address, "未能识别的主机"))
+	return fmt.Sprintf("%.64s", cmp.Or(h.Name, h.Address, unknownHostName))
 }
 
 // groupByHost returns the hosts of a site, those that have called out first.
@@ -81,13 +87,51 @@ func (svc *Service) listTickets(ctx context.Context, r *record) (tickets []cases
 	return tickets, err
 }
 
-// needsTicket reports whether no ticket covers a host. A closed one does not cover a host that has called out since.
+// toCaseHost returns the host as a ticket names it.
+func (h *host) toCaseHost() cases.CampaignHost {
+	given := h.CampaignHost
+	if h.isUnknown() {
+		given.Name = unknownHostName
+	}
+	for _, hit := range h.hits {
+		direction := "to "
+		if hit.IsInbound {
+			direction = "from "
+		}
+		given.Evidence = append(given.Evidence, direction+strconv.Itoa(hit.Value))
+	}
+	slices.Sort(given.Evidence)
+	given.Evidence = slices.Compact(given.Evidence)
+	return given
+}
+
+// findTicket returns the newest ticket that names the host, or nil, and the host as that ticket has it.
+func (h *host) findTicket(tickets []cases.Row) (*cases.Row, cases.CampaignHost) {
+	wanted := h.toCaseHost()
+	for i := len(tickets) - 1; i >= 0; i-- {
+		ticket := &tickets[i]
+		if at := slices.IndexFunc(ticket.CampaignHosts, wanted.IsSame); at >= 0 {
+			given := ticket.CampaignHosts[at]
+			given.Answered = cmp.Or(given.Answered, ticket.Closed)
+			return ticket, given
+		}
+	}
+	return nil, cases.CampaignHost{}
+}
+
+// needsTicket reports whether the host is new work. It is if no ticket names it, if it has met a value that its ticket
+// does not name, or if it has called out after its site has answered.
 func (h *host) needsTicket(tickets []cases.Row) bool {
-	return !slices.ContainsFunc(tickets, func(ticket cases.Row) bool {
-		isLater := func(hit prevalence.Sighting) bool { return !hit.IsInbound && hit.Last.After(ticket.Closed) }
-		isNamed := h.isUnknown() || ticket.HasCampaignHost(h.CampaignHost)
-		return isNamed && (ticket.Closed.IsZero() || ticket.Outcome != "" || !slices.ContainsFunc(h.hits, isLater))
-	})
+	ticket, given := h.findTicket(tickets)
+	if ticket == nil {
+		return true
+	}
+	// The tickets of release 0.7.0 name no evidence.
+	isNew := func(evidence string) bool { return given.Evidence != nil && !slices.Contains(given.Evidence, evidence) }
+	isLater := func(hit prevalence.Sighting) bool {
+		return !hit.IsInbound && !given.Answered.IsZero() && hit.Last.After(given.Answered)
+	}
+	return slices.ContainsFunc(h.toCaseHost().Evidence, isNew) || slices.ContainsFunc(h.hits, isLater)
 }
 
 // openTickets gives each host with a hit to its site. It goes on after a site that fails.
@@ -127,8 +171,8 @@ func (svc *Service) ticketSite(ctx context.Context, r *record, site identity.Sit
 	}
 	for part := range slices.Chunk(hosts, maxHostsPerEntry) {
 		if number != "" {
-			note := cases.Entry{Text: "下列主机也命中了这份通报的威胁指标。\n" + r.describeHosts(part)}
-			if err := svc.cfg.Cases.AddCampaignHosts(ctx, program, number, note, listKnownHosts(part)); err != nil {
+			note := cases.Entry{Text: "下列主机有新的命中，请核实。\n" + r.describeHosts(part)}
+			if err := svc.cfg.Cases.AddCampaignHosts(ctx, program, number, note, listCaseHosts(part)); err != nil {
 				return err
 			}
 			continue
@@ -142,19 +186,31 @@ func (svc *Service) ticketSite(ctx context.Context, r *record, site identity.Sit
 	return nil
 }
 
-func listKnownHosts(hosts []*host) (list []cases.CampaignHost) {
+func listCaseHosts(hosts []*host) (list []cases.CampaignHost) {
 	for _, h := range hosts {
-		if !h.isUnknown() {
-			list = append(list, h.CampaignHost)
-		}
+		list = append(list, h.toCaseHost())
 	}
 	return list
 }
 
+// findAnswerDue returns when a ticket that is opened now must be answered, so that time is left to write the reply. It
+// is zero if the notice sets no time, or if that has passed.
+func (r *record) findAnswerDue(now time.Time) time.Time {
+	if !r.Until.After(now) {
+		return time.Time{}
+	}
+	due := r.Until.Add(-min(r.Until.Sub(now)/4, maxReplyLead))
+	if rounded := due.Truncate(time.Minute); rounded.After(now) {
+		return rounded
+	}
+	return due
+}
+
 func (r *record) draftTicket(site identity.Site, hosts []*host) cases.OpenRequest {
 	text := fmt.Sprintf("回查%s 的威胁指标，下列主机命中。", r.nameForSitesBelow())
-	if r.Until.After(time.Now()) {
-		text += "通报要求 " + beijing.FormatMinute(r.Until, "") + " 前反馈。"
+	due := r.findAnswerDue(time.Now())
+	if !due.IsZero() {
+		text += "请于 " + beijing.FormatMinute(due, "") + " 前反馈。"
 	}
 	var labels, values []string
 	for _, h := range hosts {
@@ -163,7 +219,7 @@ func (r *record) draftTicket(site identity.Site, hosts []*host) cases.OpenReques
 	}
 	request := cases.OpenRequest{
 		Kind: cases.KindTicket, Site: site, Source: "above", Severity: severityMedium, Verified: true,
-		Title: "排查命中通报威胁指标的主机",
+		Title: "排查命中" + r.nameForSitesBelow() + " 的主机",
 		Text:  text + "\n" + r.describeHosts(hosts),
 		Tasks: []string{"核实所列主机是否失陷", "隔离失陷主机，清除恶意程序", "反馈处置结果"},
 		Fields: map[string]string{
@@ -173,7 +229,7 @@ func (r *record) draftTicket(site identity.Site, hosts []*host) cases.OpenReques
 			"影响程度":  "所列主机可能已遭攻击或被控制",
 		},
 
-		Incident: r.Number, CampaignHosts: listKnownHosts(hosts),
+		Incident: r.Number, CampaignHosts: listCaseHosts(hosts), Until: due,
 	}
 	if hosts[0].Site == site {
 		request.Address = hosts[0].Address

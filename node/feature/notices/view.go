@@ -3,13 +3,11 @@ package notices
 import (
 	"cmp"
 	"context"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
 	"time"
 
-	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/feature/retrohunt/prevalence"
@@ -29,6 +27,9 @@ type View struct {
 	IsComplete bool      `json:"complete" doc:"the act is carried out, each hit has its ticket, and no site is waiting or partial"`
 	Findings   string    `json:"findings" doc:"a digest of what the reply would say"`
 	Reply      *Reply    `json:"reply,omitempty" doc:"the latest that was signed"`
+
+	OpenPoints []OpenPoint `json:"open_points,omitempty" doc:"all that is not done"`
+	IsFinal    bool        `json:"final,omitempty" doc:"it was closed 30 days ago, and takes no result and no reply any more"`
 }
 
 // Act is a decision about a notice.
@@ -81,17 +82,25 @@ type Site struct {
 	Hits         []prevalence.Sighting `json:"hits,omitempty"`
 	Block        *blockstate.Outcome   `json:"block,omitempty" doc:"of the notice's orders that have not ended"`
 	Tickets      []Ticket              `json:"tickets,omitempty" doc:"the oldest first"`
+
+	Outcomes        []HostResult `json:"outcomes,omitempty" doc:"of each host with a hit"`
+	SkippedNetworks []string     `json:"skipped_networks,omitempty" doc:"that its device does not block"`
 }
 
-// AwaitsTicket reports whether the site has a hit, and no ticket yet.
-func (s Site) AwaitsTicket() bool { return s.State == Found && len(s.Tickets) == 0 }
+// AwaitsTicket reports whether the site has a hit that no ticket names yet.
+func (s Site) AwaitsTicket() bool {
+	return slices.ContainsFunc(s.Outcomes, func(h HostResult) bool { return h.State == hostNew })
+}
 
 // Ticket is a ticket of a notice.
 type Ticket struct {
 	Number string `json:"number"`
 	cases.TicketAnswer
-	IsSent  bool   `json:"sent" doc:"false while it waits for an approval"`
-	Outcome string `json:"outcome,omitempty" doc:"if it was dismissed: false alarm, handed over or withdrawn"`
+	IsDone bool `json:"done" doc:"each of its hosts is cleaned, isolated or harmless"`
+	// HasOutcomes shows progress before the answer.
+	HasOutcomes bool   `json:"has_outcomes,omitempty" doc:"its site has chosen an outcome for a host"`
+	IsSent      bool   `json:"sent" doc:"false while it waits for an approval"`
+	Outcome     string `json:"outcome,omitempty" doc:"if it was dismissed: false alarm, handed over or withdrawn"`
 }
 
 // Vulnerability lists the assets that are known to have a vulnerability.
@@ -138,6 +147,15 @@ func (svc *Service) IsReplyOutdated(ctx context.Context, who cases.Caller, numbe
 	return err == nil && v.Reply.IsOutdated, err
 }
 
+// ListObligations returns the open points of a notice, as its case shows them.
+func (svc *Service) ListObligations(ctx context.Context, who cases.Caller, number string) (list []cases.Obligation, _ error) {
+	v, err := svc.View(ctx, who, number)
+	for _, point := range v.OpenPoints {
+		list = append(list, cases.Obligation{ID: point.ID, Kind: cases.OwedTask, What: cases.Word(point.Text), State: cases.StillOpen})
+	}
+	return list, err
+}
+
 func (svc *Service) describeRecord(ctx context.Context, r *record, preview Preview) (View, error) {
 	v := View{Number: r.Number, Opened: r.Opened, Closed: r.Closed, Act: r.describeAct(), Sites: []Site{}}
 	v.Preview = preview
@@ -152,11 +170,13 @@ func (svc *Service) describeRecord(ctx context.Context, r *record, preview Previ
 	}
 	isOpen := func(s Site) bool { return !s.IsWhole && s.State != NotSearched || s.AwaitsTicket() }
 	v.IsComplete = v.Act != nil && v.Act.IsCarriedOut && !v.Act.IsSearching && !slices.ContainsFunc(v.Sites, isOpen)
-	v.Findings = v.hashFindings()
+	v.IsFinal = r.IsFinalNotice()
+	v.Findings = v.hashFacts()
 	if r.reply != nil {
 		v.Reply = &r.reply.Reply
 		v.Reply.IsOutdated = r.reply.Findings != v.Findings
 	}
+	v.OpenPoints = v.listClosingPoints()
 	return v, nil
 }
 
@@ -168,7 +188,7 @@ func (r *record) describeAct() *Act {
 	act := &Act{
 		At: d.At, By: d.By, Since: d.Since, Days: int(r.Opened.Sub(d.Since).Round(day) / day),
 		FollowedUntil: d.At.Add(followDuration), BlockUntil: d.BlockUntil, ShouldWatch: d.ShouldWatch,
-		IsCarriedOut: r.outcome != nil, IsSearching: r.awaitsFirstSearch() && r.Closed.IsZero(),
+		IsCarriedOut: r.outcome != nil, IsSearching: r.awaitsFirstSearch() && !r.IsFinalNotice(),
 	}
 	if r.outcome != nil {
 		act.BlockError, act.WatchError = r.outcome.BlockError, r.outcome.WatchError
@@ -176,9 +196,15 @@ func (r *record) describeAct() *Act {
 	return act
 }
 
+// siteBlock is what the orders of a notice achieve at one site.
+type siteBlock struct {
+	effects         []blockstate.Effect
+	skippedNetworks []string
+}
+
 // addOrders returns the effects of the orders that have not ended, by site.
-func (svc *Service) addOrders(v *View, ids []string) (map[identity.Site][]blockstate.Effect, error) {
-	effects := map[identity.Site][]blockstate.Effect{}
+func (svc *Service) addOrders(v *View, ids []string) (map[identity.Site]siteBlock, error) {
+	effects := map[identity.Site]siteBlock{}
 	for _, id := range ids {
 		status, err := svc.cfg.FindOrder(id)
 		if err != nil {
@@ -193,7 +219,10 @@ func (svc *Service) addOrders(v *View, ids []string) (map[identity.Site][]blocks
 			continue
 		}
 		for _, e := range status.Effects {
-			effects[e.Site] = append(effects[e.Site], e)
+			block := effects[e.Site]
+			block.effects = append(block.effects, e)
+			block.skippedNetworks = append(block.skippedNetworks, listSkippedNetworks(status, &e)...)
+			effects[e.Site] = block
 		}
 	}
 	return effects, nil
@@ -217,7 +246,7 @@ func (svc *Service) listSites(r *record) (map[identity.Site]string, error) {
 	return names, err
 }
 
-func (svc *Service) describeSites(ctx context.Context, r *record, effects map[identity.Site][]blockstate.Effect) ([]Site, error) {
+func (svc *Service) describeSites(ctx context.Context, r *record, effects map[identity.Site]siteBlock) ([]Site, error) {
 	names, err := svc.listSites(r)
 	if err != nil {
 		return nil, err
@@ -229,7 +258,8 @@ func (svc *Service) describeSites(ctx context.Context, r *record, effects map[id
 	tickets := map[identity.Site][]Ticket{}
 	for i := range rows {
 		row := &rows[i]
-		ticket := Ticket{Number: row.Number, IsSent: !row.Sent.IsZero(), Outcome: row.Outcome}
+		ticket := Ticket{Number: row.Number, IsSent: !row.Sent.IsZero(), IsDone: areHostsDealtWith(row), Outcome: row.Outcome}
+		ticket.HasOutcomes = slices.ContainsFunc(row.CampaignHosts, func(h cases.CampaignHost) bool { return h.Outcome != "" })
 		if ticket.TicketAnswer, err = svc.cfg.Cases.ReadTicketAnswer(ctx, row.Number); err != nil {
 			return nil, err
 		}
@@ -241,15 +271,17 @@ func (svc *Service) describeSites(ctx context.Context, r *record, effects map[id
 		site.Name = cmp.Or(names[code], code.String())
 		site.Tickets = tickets[code]
 		// A probe has its tickets at a site above it.
-		if site.AwaitsTicket() {
+		if site.State == Found && len(site.Tickets) == 0 {
 			handler, err := svc.cfg.Cases.FindHandlingSite(code)
 			if err != nil {
 				return nil, err
 			}
 			site.Tickets = tickets[handler]
 		}
-		if len(effects[code]) > 0 {
-			site.Block = new(blockstate.JoinAddresses(effects[code]).Outcome)
+		site.addOutcomes(rows)
+		if block, ok := effects[code]; ok {
+			site.Block = new(blockstate.JoinAddresses(block.effects).Outcome)
+			site.SkippedNetworks = slices.Compact(slices.Sorted(slices.Values(block.skippedNetworks)))
 		}
 		sites = append(sites, site)
 	}
@@ -295,22 +327,6 @@ func (svc *Service) listVulnerabilities(numbers []string) (vulnerabilities []Vul
 	return vulnerabilities, err
 }
 
-// hashFindings leaves out what changes with time alone, and the state of blocks, which follows each link.
-func (v *View) hashFindings() string {
-	findings := []any{v.Vulnerabilities}
-	for _, value := range v.Values {
-		findings = append(findings, value.IsTicked)
-	}
-	for _, o := range v.Orders {
-		findings = append(findings, o.ID)
-	}
-	for _, s := range v.Sites {
-		findings = append(findings, s.Site, s.State, s.IsWhole, len(s.Hits), s.Tickets)
-	}
-	text, _ := json.Marshal(findings) // it holds only texts, numbers and truth values
-	return fmt.Sprintf("%.16x", gmcrypto.SM3(text))
-}
-
 // DescribeState returns the result at a site in the words of the reply and of commands.
 func (s Site) DescribeState() api.Wording {
 	switch s.State {
@@ -344,6 +360,10 @@ func (t *Ticket) Describe() api.Wording {
 		return api.Wording{ZH: "已撤回", EN: "withdrawn"}
 	case t.IsDone:
 		return api.Wording{ZH: "已处置", EN: "done"}
+	case t.IsAnswered:
+		return api.Wording{ZH: "已反馈", EN: "answered"}
+	case t.HasOutcomes:
+		return api.Wording{ZH: "处理中", EN: "in progress"}
 	case !t.IsSent:
 		return api.Wording{ZH: "待签发", EN: "awaits approval"}
 	}

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/feature/notices"
 	"fengsui/node/feature/notices/noticesmod"
 	"fengsui/node/feature/retrohunt/retrohuntmod"
+	"fengsui/node/soc/cases"
 )
 
 // handleNotice saves a notice, and searches, blocks and watches the values that the reader has ticked.
@@ -150,5 +151,38 @@ func TestASavedReplySaysWhetherItIsIssued(t *testing.T) {
 		n.wantOutput("warning reply", args, "a draft")
 		n.wantOutput("warning reply", args+" --stated 林晓彤 --via phone", "the reply that 林晓彤")
 		n.wantOutput("warning reply", args+" --draft", "a draft")
+	})
+}
+
+func TestClosingANoticeNamesWhatIsOpen(t *testing.T) {
+	bubble(t, func(s *sim) {
+		n := s.add("440100", "n1", "")
+		handled := n.runCommand("warning handle", "- --yes --document-number 7号", "木马回连 203.0.113.51")
+		number := regexp.MustCompile(`440100-\d{4}-\d{4}`).FindString(handled.String())
+		n.wantOutput("warning enter", number+" closed", "No events to search", "No reply is signed")
+		file := filepath.Join(t.TempDir(), "reply.docx")
+		n.wantOutput("warning reply", number+" "+file+" --yes --stated 林晓彤", "the reply that 林晓彤")
+		n.wantNoOutput("warning show", number, "No reply is signed")
+
+		n.wantRefusal("warning enter", number+" closed", "read-only")
+		s.until("the audit of the refusal", func() error {
+			return auditHas(n.auditOf("440100", time.Time{}), number+" closed|call: enter-case-event|refused")
+		})
+	})
+}
+
+func TestATicketTakesTheOutcomesOfItsHostsFromTheCommandLine(t *testing.T) {
+	bubble(t, func(s *sim) {
+		n := s.add("440100", "n1", "")
+		incident := n.openCase(cases.OpenRequest{Kind: cases.KindIncident, Title: "跨站点入侵"})
+		number := n.openCase(cases.OpenRequest{
+			Kind: cases.KindTicket, Title: "排查主机", Text: "两台主机命中", Incident: incident, Verified: true, Tasks: []string{"核实"},
+			Fields:        map[string]string{"事件类型": "命中", "攻击源IP": "203.0.113.51", "目标IP": "10.0.0.7", "影响程度": "不明"},
+			CampaignHosts: []cases.CampaignHost{{Site: "440100", Address: "10.0.0.7"}, {Site: "440100", Name: "pc-8"}},
+		})
+		n.wantOutput("ticket show", number, "pc-8", "no outcome yet")
+		n.wantRefusal("ticket enter", number+" 申请复测 --host pc-8=done", "is no outcome of a host")
+		n.wantOutput("ticket enter", number+" 申请复测 --host PC-8=open --host all=cleaned", "stage: fix", "still open", "cleaned")
+		n.wantOutput("ticket enter", number+" 申请复测 --host all=isolated", "stage: retest", "isolated", "cleaned")
 	})
 }

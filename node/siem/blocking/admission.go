@@ -181,18 +181,18 @@ func (ad *Admission) reserve(at siteAction, targets []string) (f fit, err error)
 		maps.Copy(r.targets, ad.account.collectTargets(at.site, at.action))
 		r.isComplete = true
 	}
-	networks := 0
+	var networks []string
 	for _, target := range targets {
 		switch {
 		case r.isDevice(at.action) && isNetwork(target):
-			networks++
+			networks = append(networks, target)
 		case r.targets[target] || len(r.targets)+r.Taken < r.Limit:
 			r.targets[target] = true
 			f.takes++
 		}
 	}
-	f.isFull = f.takes+networks == 0
-	switch left := len(targets) - networks - f.takes; {
+	f.isFull = f.takes+len(networks) == 0
+	switch left := len(targets) - len(networks) - f.takes; {
 	case left == 0:
 	case at.action == blockstate.Isolate:
 		f.notices = append(f.notices, fmt.Sprintf("site %s isolates at most %d hosts: lift an order with fengsui enforce lift", at.site, r.Limit))
@@ -203,8 +203,10 @@ func (ad *Admission) reserve(at siteAction, targets []string) (f fit, err error)
 	default:
 		f.notices = append(f.notices, fmt.Sprintf("site %s blocks at most %d addresses, and has no room for %d of these", at.site, r.Limit, left))
 	}
-	if networks > 0 {
-		f.notices = append(f.notices, fmt.Sprintf("site %s blocks on a device, which takes no networks, and leaves out %d", at.site, networks))
+	if len(networks) > 0 {
+		const maxNamed = 5
+		f.notices = append(f.notices, fmt.Sprintf("site %s blocks on a device, which takes no networks, and leaves out %d, such as %s",
+			at.site, len(networks), strings.Join(networks[:min(len(networks), maxNamed)], " ")))
 	}
 	return f, nil
 }

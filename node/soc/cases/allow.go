@@ -98,7 +98,7 @@ func (c *caseState) refuseOutOfOrder(e *event) *Refusal {
 	case oneOf(e.What, occurred, verified, noticeSent) && c.first(e.What) != nil:
 		return alreadyDone()
 	// The previous request for a retest is still unanswered.
-	case e.What == retestAsked && follows(c.last(retestAsked), c.last(retested)):
+	case e.What == retestAsked && c.awaitsRetest():
 		return alreadyDone()
 	// A running response may be started again only after the incident has been regraded.
 	case e.What == responseStarted && responding && !follows(c.last(regraded), c.last(responseStarted)):

@@ -63,10 +63,10 @@ func bySoonest(a, b *Clock) int {
 // allDeadlines returns all deadlines that are open or have a verdict. A verdict is a final state, such as OnTime or
 // Late.
 //
-// The deadlines come from four sources: the duty to confirm an announcement (such as a warning from a site above), the
-// records of a register, the evaluation of the emergency plan, and approvals that lack a signature.
+// The deadlines come from the duty to confirm an announcement (such as a warning from a site above), the records of a
+// register, the sender of a ticket, the evaluation of the emergency plan, and approvals that lack a signature.
 func (c *caseState) allDeadlines() []clock {
-	list := append(c.confirmationClocks("" /* unit */), c.recordClocks()...)
+	list := slices.Concat(c.confirmationClocks("" /* unit */), c.recordClocks(), c.answerClocks())
 	// The evaluation yields three lists: deadlines that are running or were met (Clocks), deadlines that were restarted
 	// or terminated (Past), and the deadlines for keeping registers (Registers).
 	for _, derived := range slices.Concat(c.evaluated.Clocks, c.evaluated.Past, c.evaluated.Registers) {
@@ -305,6 +305,8 @@ func (c *caseState) showClock(who Caller, deadline clock) Clock {
 	switch rule := deadline.derived.Rule; {
 	// Nothing remains to be done, so there is no offer.
 	case !deadline.isOpen() && deadline.NextReportDue.IsZero():
+	case deadline.ID == answerClockID:
+		// The ticket itself offers the answer.
 	case deadline.approval != nil:
 		// The deadline is for a signature. Reuse the offer that is shown with the approval's step.
 		deadline.Offer = c.stepOf(who, deadline.approval).Offer

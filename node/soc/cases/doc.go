@@ -22,6 +22,7 @@
 //   - author.go: who may approve a text, and approvals that were given on paper or by telephone.
 //   - index.go, run.go: scheduling. jobs.go computes the jobs that are due.
 //   - warning.go, forward.go: confirmations, and forwarding to units.
+//   - site_ticket.go: tickets to a whole site, and the outcomes of their hosts.
 //   - closing.go: what is still owed, waivers, retests and the seal.
 //   - period.go: exercises and summaries.
 //   - alerts.go: alert groups as steps of an attack.

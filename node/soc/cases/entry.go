@@ -94,6 +94,12 @@ func (c *caseState) parseEntry(caller Caller, in Entry) (*event, error) {
 	if err := c.checkFactNames(e); err != nil {
 		return nil, err
 	}
+	if len(in.Hosts) > 0 && !caller.Staff {
+		return nil, staffOnly()
+	}
+	if err := c.addHostOutcomes(e, in.Hosts); err != nil {
+		return nil, err
+	}
 	c.fillDefaults(caller, e)
 	e.ForwardToUnits = c.shouldForward(caller, e)
 	for _, key := range requiredAttrs[e.What] {

@@ -51,7 +51,7 @@ type caseHeader struct {
 	Indicators string            `json:"indicators,omitempty"` // name of a warning's indicator list
 	Mode       string            `json:"mode,omitempty"`       // the kind of period, such as "exercise"
 	From       time.Time         `json:"from,omitzero"`        // first day of a period
-	Until      time.Time         `json:"until,omitzero"`       // last day of a period
+	Until      time.Time         `json:"until,omitzero"`       // last day of a period; when an answer is due
 	Tasks      []string          `json:"tasks,omitempty"`      // work in addition to the plan's
 	// Register is set if the case stores a list of records that the plan requires. It is the ID of that list.
 	Register string `json:"register,omitempty"`
@@ -120,6 +120,8 @@ type event struct {
 	Seal *storedSeal `json:"seal,omitempty"`
 	// CampaignHosts are the hosts that an opening event or a note brings into the case.
 	CampaignHosts []CampaignHost `json:"campaign_hosts,omitempty"`
+	// HostOutcomes holds what an answer or a note has chosen for the hosts of a ticket, by their keys.
+	HostOutcomes map[string]HostOutcome `json:"host_outcomes,omitempty"`
 	// NoticeEntry is a part of the record of a received notice.
 	NoticeEntry json.RawMessage `json:"notice_entry,omitempty"`
 

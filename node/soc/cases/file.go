@@ -96,7 +96,7 @@ func (e *Engine) addFile(ch *change, who Caller, u Upload, f *File) error {
 	if err := ch.linkFileToRecord(ev, u.Record); err != nil {
 		return err
 	}
-	if r := ch.refuse(who, ev); r != nil {
+	if r := ch.refuse(who, ev); r != nil && !ch.addsReply {
 		return r
 	}
 	if err := ch.checkFileLimits(ev); err != nil {

@@ -72,7 +72,11 @@ func (c *caseState) dueJobs(deadlines []clock) (due []job, next time.Time) {
 	if closing := c.closingEvent(); closing != nil {
 		// Cases with one number stay in the ledger, because their names depend on each other.
 		if trimTag(c.number) == c.number {
-			all = append(all, job{at: closing.act.At.Add(archiveAfter)}) // a job without an action archives the case
+			delay := archiveAfter
+			if c.isReceivedNotice() {
+				delay = closedNoticeLifetime
+			}
+			all = append(all, job{at: closing.act.At.Add(delay)}) // a job without an action archives the case
 		}
 	} else if c.Kind == KindPeriod || c.Kind == KindRegister {
 		// A period (a time of heightened protection, or an exercise) and a register (a list of records that the site
@@ -243,6 +247,8 @@ func (c *caseState) newsJobs() (list []job) {
 				ToDutyOfficer: true,
 				ToDutyAnalyst: true,
 			}
+		// The duty officer learns of a ticket to the whole site when it is sent.
+		case isOwnTicket && e.What == opened && c.Incident != "":
 		case c.isAnswerFromBelow(e):
 			n = c.noticeFor(Word{"工单已反馈，请复测", "a ticket was answered: retest it"})
 		// The staff have acted on a ticket that was sent, so its unit is notified.

@@ -250,6 +250,20 @@ func (e *Engine) walk(
 	return open, stoppedAt, errors.Join(err, readErr)
 }
 
+// ListRecentlyClosed returns those of this site's closed cases that are wanted and not archived yet, the newest first.
+// They are not redacted for any caller.
+func (e *Engine) ListRecentlyClosed(ctx context.Context, isWanted func(*Row) bool) (rows []Row, err error) {
+	err = e.withFreshIndex(ctx, func(i *index) {
+		for _, entry := range i.entries {
+			if r := entry.row; r != nil && !r.Closed.IsZero() && r.Site == e.Log.Site && !r.Drill && isWanted(r) {
+				rows = append(rows, *r)
+			}
+		}
+	})
+	slices.SortFunc(rows, func(a, b Row) int { return cmp.Compare(b.sortKey(), a.sortKey()) })
+	return rows, err
+}
+
 // updateArchiveIndex brings the archive's index up to date, unless f selects only open cases, which are never archived.
 func (e *Engine) updateArchiveIndex(ctx context.Context, f Filter) error {
 	if f.State == "open" {

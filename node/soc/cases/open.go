@@ -198,6 +198,7 @@ func (e *Engine) buildHeader(edition *activeplan.Edition, in OpenRequest) (*case
 	h.Unit, unitIsListed = findUnit(units, cmp.Or(in.Unit, h.Asset.Unit))
 	if h.Incident != "" {
 		h.Unit = e.describeSiteAsUnit(h.Site)
+		h.Until = in.Until
 		unitIsListed = true
 	}
 	// Facts are the answers to what the plan asks about a case. They are normalized together with the incident's class

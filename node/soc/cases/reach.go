@@ -1,8 +1,8 @@
 package cases
 
 import (
+	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -114,13 +114,14 @@ func (c *caseState) deliveryStatus() Delivery {
 		response := c.lastMatching(func(e *event) bool {
 			// Unit is set on events that a user of a unit entered. What is the kind of the event.
 			isFromUnit := e.Unit != ""
+			isFromSite := c.Incident != "" && e.origin() == c.Site && e.Who != Person{}
 			// The attribute "answered" names the person who answered a call.
 			isAnsweredCall := e.What == Called && e.Attrs["answered"] != ""
-			return follows(e, sent) && (isFromUnit || isAnsweredCall)
+			return follows(e, sent) && (isFromUnit || isFromSite || isAnsweredCall)
 		})
 		if response != nil {
 			status = Delivery{State: DeliveryReached}
-			if isCall := response.Unit == ""; isCall {
+			if response.Unit == "" && response.Attrs["answered"] != "" {
 				personCalled := Recipient{Name: response.Attrs["answered"], Accepted: []string{byPhone}}
 				status.People = []Recipient{personCalled}
 			}
@@ -199,41 +200,64 @@ func (c *caseState) previewDelivery() error {
 	return nil
 }
 
-// siteUnitPrefix and a site's code make the ID of the unit that stands for the whole site.
-const siteUnitPrefix = "site:"
+// isReceipt reports whether an event type is a receipt. A site records delivered automatically when a written report
+// arrives. ReceiptSigned records that a person has acknowledged the report.
+func isReceipt(what string) bool { return oneOf(what, delivered, ReceiptSigned) }
 
-// FindOpener returns the site that has opened the case. For a ticket from above, that is not the case's own site.
-func (r *Row) FindOpener() identity.Site {
-	code, _, _ := strings.Cut(r.Number, "-")
-	return identity.Site(code)
-}
-
-// IsTicketTo reports whether the case is a ticket that a site above has sent to site as a whole, and not to a unit.
-func (r *Row) IsTicketTo(site identity.Site) bool {
-	return r.Kind == KindTicket && r.Unit.ID == siteUnitPrefix+site.String() && r.FindOpener() != site
-}
-
-// isReceivedTicket reports whether this site has to carry the ticket out itself, and to answer its sender.
-func (c *caseState) isReceivedTicket() bool {
-	return (&Row{Number: c.number, Kind: c.Kind, Unit: c.Unit}).IsTicketTo(c.localSite)
-}
-
-// isOpenedHere reports whether this site has opened the case, for itself or for a site below.
-func (c *caseState) isOpenedHere() bool {
-	return (&Row{Number: c.number}).FindOpener() == c.localSite
-}
-
-// showAsReceiver leaves a received ticket one offer, its answer. Retesting and closing it are the sender's work, and
-// whether a message has reached the site is no news to those who are reading it there.
-func (c *caseState) showAsReceiver(who Caller, v *View) {
-	v.Delivery, v.DeliveryPreview = Delivery{}, Delivery{}
-	v.Forms = nil
-	for i := range v.Stages {
-		v.Stages[i].Missed = false
+// receipts returns the receipts for a report that was sent about this case. Reports and receipts are both events in the
+// case's history. A receipt names its report in Attrs["event"], and has the time at which a site above the sender got
+// the report. Receipts from any other site, including the sender itself, are ignored.
+func (c *caseState) receipts(report *event) (list []Receipt) {
+	for _, e := range c.all(delivered, ReceiptSigned) {
+		if e.Attrs["event"] == report.id() && c.wasAbove(e.origin(), report.origin()) {
+			list = append(list, Receipt{e.origin(), e.At, e.Who})
+		}
 	}
-	for i := range v.Clocks {
-		v.Clocks[i].Offer, v.Clocks[i].Extend = nil, nil
+	return list
+}
+
+// receiptText returns the text that a site signs on receiving a report, so that the sender can prove delivery without
+// the receiver's help. number is the case number. The text covers the report's content through the report's ID, which
+// is its digest.
+func receiptText(number string, receipt, report *event) []byte {
+	// By is the role that sent the report, and To lists the receiving roles. "via" is the channel, such as a telephone.
+	return fmt.Appendf(nil, "%q %q %d %q %q %q %d", number, receipt.Attrs["event"], report.At.UnixNano(), report.By,
+		report.To, report.Attrs["via"], receipt.At.UnixNano())
+}
+
+// signReceipt signs an event if it is the receipt for a report.
+func (e *Engine) signReceipt(c *caseState, ev *event) (err error) {
+	if e.SignReceipt == nil || !isReceipt(ev.What) {
+		return nil
 	}
-	v.Offers = appendOffer(nil, c.offer(who, Entry{What: retestAsked}, "text"))
-	v.Offers = slices.DeleteFunc(v.Offers, func(o Offer) bool { return o.Refusal != nil || c.retestPassed() != nil })
+	for _, report := range c.allEvents { // allEvents has the report as it was sent, before any correction
+		if report.What == reported && report.id() == ev.Attrs["event"] {
+			ev.SiteSignature, err = e.SignReceipt(receiptText(trimTag(c.number), ev, report))
+		}
+	}
+	return err
+}
+
+// CheckReceipts calls verify with the signed text and the signature of each receipt for a report in the exported
+// case. Receipts come from other sites and need their own check, because the exporting site could have forged them.
+func (e *Export) CheckReceipts(verify func(by identity.Site, at time.Time, text, signature []byte) error) error {
+	reports := map[string]*event{}
+	for i, k := range e.Events {
+		if k.Event.What != reported {
+			continue
+		}
+		if reports[k.ID] != nil {
+			return invalidf("two reports have the ID %.32q", k.ID)
+		}
+		reports[k.ID] = &e.Events[i].Event
+	}
+	for _, k := range e.Events {
+		if report := reports[k.Event.Attrs["event"]]; report != nil && isReceipt(k.Event.What) {
+			if err := verify(k.Origin, k.Event.At, receiptText(trimTag(e.Number), &k.Event, report),
+				k.Event.SiteSignature); err != nil {
+				return fmt.Errorf("check a receipt: %w", err)
+			}
+		}
+	}
+	return nil
 }

@@ -104,7 +104,7 @@ type OpenRequest struct {
 	Unverified bool `json:"unverified,omitempty" doc:"of a ticket: do not send it at once, whatever the plan allows"`
 
 	// Only the program sets these, for an intrusion across sites. A ticket with an Incident goes to the duty officer of
-	// its site instead of a unit, and ignores the Fields that its form lacks.
+	// its site instead of a unit, and ignores the Fields that its form lacks. Its Until is when the answer is due.
 	Incident      string         `json:"-"`
 	CampaignHosts []CampaignHost `json:"-"`
 }
@@ -130,6 +130,9 @@ type Entry struct {
 	Fields map[string]string `json:"fields,omitempty" maxProperties:"64" doc:"of its form, over those of the draft"`
 	// Groups lists the IDs of the alert groups to add, if What is "alerts added".
 	Groups []string `json:"groups,omitempty" maxItems:"50" doc:"alert groups, with \"alerts added\""`
+	// Hosts may go with the answer to a ticket, or with a note in it. An answer that leaves a host open is stored as a note.
+	//nolint:lll // a tag cannot be wrapped
+	Hosts map[string]string `json:"hosts,omitempty" maxProperties:"1000" doc:"by the key, address or name of a ticket's host: cleaned, isolated, harmless, not_found or open"`
 }
 
 // Edit changes fields of a draft. If another person has changed a field in the meantime, both texts are kept.

@@ -3,7 +3,6 @@ package cases
 import (
 	"cmp"
 	"slices"
-	"strings"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -101,6 +100,9 @@ func (c *caseState) row(clocks []clock) Row {
 		}
 	}
 	switch end := c.closingEvent(); {
+	case end == nil && r.Stage.EN == "closing":
+		// The stage's own name would read as if the case were closed.
+		r.Stage.ZH = "待办结"
 	case end == nil:
 		// The case is still open, so it keeps its current stage.
 	case end.What == Dismissed:
@@ -146,8 +148,7 @@ func (c *caseState) stages() (list []Phase) {
 	case KindTicket:
 		retestRequest := c.last(retestAsked)
 		// A retest request completes the fix stage, unless a failed retest has followed it.
-		awaitsRetest := follows(retestRequest, c.last(retested))
-		if !awaitsRetest && c.retestPassed() == nil {
+		if !c.awaitsRetest() && c.retestPassed() == nil {
 			retestRequest = nil
 		}
 		add("发现", "discovery", c.first(discovered, opened).time())
@@ -459,14 +460,4 @@ func (r Row) redactFor(who Caller) Row {
 		r.Groups = nil
 	}
 	return r
-}
-
-// listCampaignHosts trusts only the site that has opened the case.
-func (c *caseState) listCampaignHosts() (hosts []CampaignHost) {
-	for _, e := range c.events {
-		if len(e.CampaignHosts) > 0 && strings.HasPrefix(c.number, e.origin().String()+"-") {
-			hosts = append(hosts, e.CampaignHosts...)
-		}
-	}
-	return hosts
 }

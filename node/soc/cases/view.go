@@ -2,6 +2,7 @@ package cases
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/analyze/evidence"
@@ -78,6 +79,17 @@ type CampaignHost struct {
 	Site    identity.Site `json:"site"`
 	Address string        `json:"address,omitempty"`
 	Name    string        `json:"name,omitempty"`
+	// Evidence is opaque to this package.
+	Evidence []string `json:"evidence,omitempty" doc:"what the sender knew when it gave the host"`
+
+	Key      string      `json:"key,omitempty" doc:"names the host in an answer; it changes when the host is given again"`
+	Outcome  HostOutcome `json:"outcome,omitempty" enum:"cleaned,isolated,harmless,not_found,open" doc:"of a ticket's host"`
+	Answered time.Time   `json:"answered,omitzero" doc:"when the work on it was reported as ended, with or without an outcome"`
+}
+
+// HasName reports whether a text is the host's key, address or name.
+func (h CampaignHost) HasName(text string) bool {
+	return text != "" && (oneOf(text, h.Key, h.Address) || strings.EqualFold(text, h.Name))
 }
 
 // IsSame reports whether both are one host. An address may pass to another host, so it counts only without an ID.

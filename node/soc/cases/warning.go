@@ -508,6 +508,14 @@ const SourceNotice = "notice"
 // OpenNoticesMax limits the received notices that are open at a site.
 const OpenNoticesMax = 200
 
+// closedNoticeLifetime is how long a closed notice still takes the results of sites that return, and a new reply.
+const closedNoticeLifetime = 30 * 24 * time.Hour
+
+// IsFinalNotice reports whether a notice has been closed for so long that its record takes nothing more.
+func (r *Row) IsFinalNotice() bool {
+	return !r.Closed.IsZero() && time.Since(r.Closed) >= closedNoticeLifetime
+}
+
 // replyJobKey marks the event that records the signed reply to a notice.
 const replyJobKey = "reply"
 
@@ -594,6 +602,18 @@ func (e *Engine) ListOpenNotices(ctx context.Context) (list []Row, err error) {
 	return list, err
 }
 
+// ListFollowedNotices returns the open notices of this site, and then the closed ones that are not final.
+func (e *Engine) ListFollowedNotices(ctx context.Context) ([]Row, error) {
+	open, err := e.ListOpenNotices(ctx)
+	if err != nil {
+		return nil, err
+	}
+	recent, err := e.ListRecentlyClosed(ctx, func(r *Row) bool {
+		return r.Kind == KindWarning && r.Source == SourceNotice && !r.IsFinalNotice()
+	})
+	return append(open, recent...), err
+}
+
 func (e *Engine) addNoticeChange(ch *change, who Caller, in NoticeChange) error {
 	if in.Decision != "" {
 		ev, err := ch.admit(who, Entry{What: Decided, Text: in.Decision})
@@ -623,7 +643,7 @@ func (e *Engine) addNoticeChange(ch *change, who Caller, in NoticeChange) error 
 	return e.addFile(ch, who, *in.File, f)
 }
 
-// ChangeNotice adds to the record of a received notice that is open.
+// ChangeNotice adds to the record of a received notice. A closed one takes no decision.
 func (e *Engine) ChangeNotice(ctx context.Context, who Caller, number string, in NoticeChange) error {
 	action := Noted
 	switch {
@@ -637,10 +657,11 @@ func (e *Engine) ChangeNotice(ctx context.Context, who Caller, number string, in
 		if err != nil {
 			return nil, err
 		}
-		if c.closingEvent() != nil {
+		row := Row{Closed: c.closingEvent().time()}
+		if row.IsFinalNotice() {
 			return nil, readOnly()
 		}
-		ch := &change{caseState: c}
+		ch := &change{caseState: c, addsReply: in.IsReply}
 		return ch, e.addNoticeChange(ch, who, in)
 	})
 }
@@ -674,32 +695,4 @@ func (e *Engine) ReadNotice(ctx context.Context, who Caller, number string) (Row
 		}
 	}
 	return c.row(nil /* clocks */), entries, nil
-}
-
-// TicketAnswer says what the site of a ticket has done about it.
-type TicketAnswer struct {
-	IsDone bool   `json:"done" doc:"the site has reported the work as done, or the ticket is closed"`
-	Text   string `json:"answer,omitempty" doc:"the site's latest words"`
-}
-
-// ReadTicketAnswer returns the answer to a ticket.
-func (e *Engine) ReadTicketAnswer(ctx context.Context, number string) (answer TicketAnswer, _ error) {
-	c, err := e.load(ctx, systemCaller, number)
-	if err != nil {
-		return answer, err
-	}
-	answer.IsDone = c.closingEvent() != nil || c.retestPassed() != nil ||
-		follows(c.last(fixed, retestAsked), c.last(retested))
-	// The report of the work says more than a later remark does.
-	for _, kinds := range [][]string{{Dismissed}, {fixed, retestAsked}, {Noted, retested, closed}} {
-		said := c.lastMatching(func(ev *event) bool {
-			isByPerson := ev.Who != Person{}
-			return oneOf(ev.What, kinds...) && isByPerson && ev.origin() == c.Site && ev.Text+ev.Attrs["reason"] != ""
-		})
-		if said != nil {
-			answer.Text = cmp.Or(said.Text, said.Attrs["reason"])
-			break
-		}
-	}
-	return answer, nil
 }

@@ -21,6 +21,8 @@ type change struct {
 	*caseState
 	added           []*event
 	extraLogEntries []acts.Draft // acts that are not events, such as the content of a file
+	// addsReply is set if the change's file is the reply to a notice, which a closed notice still takes.
+	addsReply bool
 }
 
 // add appends an event to the change, and assigns its time, order and topic.
@@ -271,24 +273,4 @@ func (e *Engine) Edit(ctx context.Context, who Caller, number, form string, in E
 		ch.add(ev)
 		return ch.checkFormFields(f, in.Fields)
 	})
-}
-
-// AddCampaignHosts adds hosts to a case, with the text and the alert groups of a note.
-func (e *Engine) AddCampaignHosts(ctx context.Context, who Caller, number string, note Entry, hosts []CampaignHost) error {
-	_, err := e.amend(ctx, who, number, Noted, func(ch *change) error {
-		known := Row{CampaignHosts: ch.listCampaignHosts()}
-		if slices.ContainsFunc(hosts, known.HasCampaignHost) {
-			return ErrDuplicate
-		}
-		ev, err := ch.admit(who, Entry{What: Noted, Text: note.Text})
-		if err != nil {
-			return err
-		}
-		ev.CampaignHosts = hosts
-		ch.add(ev)
-		hops, _, err := e.hopsOfGroups(ctx, ch.Site, note.Groups)
-		ch.addHops(hops)
-		return err
-	})
-	return err
 }

@@ -40,6 +40,11 @@ func (s *State) listCases() (items []WorkItem) {
 			items = append(items, item)
 		}
 	}
+	for i := range s.ClosedIncidents {
+		item, _ := s.describeIncident(&s.ClosedIncidents[i])
+		item.Done = Text{ZH: "已结案", EN: "closed"}
+		items = append(items, item)
+	}
 	if overdue != nil {
 		items = append(items, s.describeOverdueTickets(overdue))
 	}

@@ -45,7 +45,7 @@ func (s *State) describeNotice(r *cases.Row, item WorkItem) WorkItem {
 func (s *State) describeOwnHits(r *cases.Row, item WorkItem) WorkItem {
 	item.Detail = Text{}
 	item.Done = Text{ZH: "尚未处置", EN: "not dealt with yet"}
-	item.Next = Text{ZH: "处置主机，然后记录复测结果", EN: "deal with the hosts, then record the retest"}
+	item.Next = Text{ZH: "处置主机，然后记录结果并复测", EN: "deal with the hosts, then record their outcomes and the retest"}
 	item.Action = "answer"
 	item.IsUrgent = true
 	item.rank = rankAwaited

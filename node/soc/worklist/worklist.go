@@ -143,6 +143,8 @@ type State struct {
 
 	// OutdatedReplies holds the numbers of the notices whose findings have changed since their reply was signed.
 	OutdatedReplies []string
+	// ClosedIncidents holds those of this site that still have a deadline, as for a signature.
+	ClosedIncidents []cases.Row
 
 	// FindName returns "" for an unknown site.
 	FindName func(identity.Site) string

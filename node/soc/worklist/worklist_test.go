@@ -252,3 +252,14 @@ func TestAnOutdatedReplyIsWorkAgain(t *testing.T) {
 		t.Errorf("got %+v, want work on an outdated reply, without the deadline that was met", list)
 	}
 }
+
+func TestASignatureThatAClosedIncidentOwesIsWork(t *testing.T) {
+	s := newState(county)
+	signature := newClock(time.Hour)
+	signature.What = cases.Word{ZH: "补签", EN: "signature"}
+	s.ClosedIncidents = []cases.Row{{Number: "closed", Kind: cases.KindIncident, Site: county, Closed: now, NextDeadline: signature}}
+	items := Build(s).Items
+	if len(items) != 1 || items[0].Next.ZH != "补签" || items[0].Done.ZH != "已结案" || !items[0].Due.Equal(signature.Due) {
+		t.Errorf("got %+v, want the signature of the closed incident", items)
+	}
+}

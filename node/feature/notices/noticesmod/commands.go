@@ -33,7 +33,7 @@ func commands() []command.Command {
 // handleFlags holds the flags of "warning handle".
 type handleFlags struct {
 	*command.Flags
-	title            *string
+	title, number    *string
 	ticks, unticks   []string
 	days             *int
 	duration         *time.Duration
@@ -44,7 +44,7 @@ type handleFlags struct {
 func handleCommand() command.Command {
 	return command.ForNode("warning handle",
 		"FILE|NUMBER [--tick VALUE]… [--untick VALUE]… [--days N] [--duration TIME] [--no-block] [--no-watch] "+
-			"[--title TEXT] [--dry-run] [--yes] [--json]", 1, 1,
+			"[--title TEXT] [--document-number TEXT] [--dry-run] [--yes] [--json]", 1, 1,
 		"search, block and watch the values of a notice (通报), and send out tickets",
 		`FILE is a text, Word, WPS, table, PDF or mail file; - is standard input. NUMBER repeats the act on a saved notice.
 It searches 30 days at all sites, and blocks for 30 days. --dry-run only shows each value in its sentence, with its tick.
@@ -54,6 +54,7 @@ The exit code is 1 if a site is still to be searched, or a block or an indicator
     fengsui warning handle notice.docx --untick 203.0.113.9 --duration 90d`, func(f *command.Flags) command.Action {
 			h := &handleFlags{Flags: f}
 			h.title = f.String("title", "", "")
+			h.number = f.String("document-number", "", "")
 			h.days = f.Int("days", 0, "")
 			h.duration = f.Duration("duration", notices.DefaultBlockDuration, "")
 			h.noBlock = f.Bool("no-block", false, "")
@@ -77,6 +78,7 @@ func (h *handleFlags) readNotice(ctx context.Context, c *api.Client) (view notic
 		return view, source, err
 	}
 	source = notices.Source{Title: *h.title, File: &api.PolicyFile{Name: filepath.Base(name), Content: append([]byte{}, content...)}}
+	source.DocumentNumber = *h.number
 	view.Preview, err = Preview.Call(ctx, c, api.BodyOf(source))
 	return view, source, err
 }

@@ -128,6 +128,9 @@ func formatProgress(f *command.Flags, v *notices.View) string {
 			b.WriteString(f.T(outdatedText) + "\n")
 		}
 	}
+	for _, point := range v.OpenPoints {
+		b.WriteString(f.Sprintf("not done: %s\n", command.OneLine(point.Text.In(f.Env.Lang()))))
+	}
 	return b.String()
 }
 
@@ -155,6 +158,10 @@ func formatSite(f *command.Flags, v *notices.View, s *notices.Site) string {
 	for _, t := range s.Tickets {
 		state := strings.TrimSpace(t.Describe().In(f.Env.Lang()) + "  " + command.OneLine(t.Text))
 		b.WriteString(f.Sprintf("  ticket %s: %s\n", t.Number, state))
+	}
+	for _, h := range s.Outcomes {
+		host := cmp.Or(strings.TrimSpace(h.Name+" "+h.Address), "?")
+		fmt.Fprintf(&b, "    %s  %s\n", command.OneLine(host), h.Text.In(f.Env.Lang()))
 	}
 	return b.String()
 }

@@ -70,6 +70,7 @@ func (m *Module) open(h *module.Host) error {
 		FindAffected:  m.vulns.FindAffected,
 		Sign:          m.cases.Sign,
 	})
+	m.cases.ListNoticeObligations = m.svc.ListObligations
 	m.verdicts.AddJobs(m.svc.ListJobs()...)
 	return nil
 }

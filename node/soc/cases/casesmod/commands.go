@@ -271,14 +271,22 @@ func (k caseKind) enter() command.Command {
 		tickets:   {"retested, extended, closed", `retested result=passed --text "已是 2.17.1"`},
 		warnings:  {"proposed, issued, confirmed, cleared", "confirmed"},
 	}[k]
+	var hostsArg, hostsHelp string
+	if k == tickets {
+		hostsArg = "[--host HOST=OUTCOME]… "
+		hostsHelp = `
+--host goes with "retest asked for" or "noted", in a ticket that names hosts. HOST is an address, a name, or all for the others.
+OUTCOME is cleaned, isolated, harmless, not_found or open. An answer that leaves a host open is kept as a note.`
+	}
 	return k.command(command.Command{
-		Name:    "enter",
-		Args:    "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… [--json]",
+		Name: "enter",
+		Args: "NUMBER EVENT [KEY=VALUE…] [--by ROLE] [--to ROLE]… [--at TIME] [--text TEXT] [--stated NAME] [--group ID]… " +
+			hostsArg + "[--json]",
 		Summary: "record an event in a case: " + texts.events + " …",
 		Help: `The plan's terms may be Chinese or English; "show" lists what can be entered now, and "noted" with --text always can. --at is when it happened, such
 as 3m for three minutes ago. --stated names the person of another office who reported it. An approval entered here must still be signed by that person
 in the console, unless no other account could: then add "approval=paper" or "approval=phone",
-and optionally given=TIME and reference=TEXT.`,
+and optionally given=TIME and reference=TEXT.` + hostsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e).ForNode()
 			entry := cases.Entry{Attrs: map[string]string{}}
@@ -288,12 +296,17 @@ and optionally given=TIME and reference=TEXT.`,
 			f.Func("to", "a role", appendFlagValue(&entry.To))
 			f.Func("group", `of alerts, with "alerts added"`, appendFlagValue(&entry.Groups))
 			f.TimeVar(&entry.At, "at", uservalue.PastTime, "when it happened")
+			if k == tickets {
+				entry.Hosts = map[string]string{}
+				f.Func("host", "its outcome", func(s string) error { return parseAssignments(entry.Hosts, s) })
+			}
 			// A maximum of -1 allows any number of arguments.
 			c, v, err := k.load(ctx, f, args, 2, -1, "the number of a case, and an event")
 			if err != nil {
 				return err
 			}
 			entry.What = f.Args[1]
+			expandAllHosts(entry.Hosts, v.CampaignHosts)
 			if err := parseAssignments(entry.Attrs, f.Args[2:]...); err != nil {
 				return err
 			}
@@ -304,6 +317,21 @@ and optionally given=TIME and reference=TEXT.`,
 			return printCase(f, &v, casetext.Brief)
 		},
 	}, exampleCase+" "+texts.example)
+}
+
+// expandAllHosts gives the outcome for "all" to each host that is not named, and has no final outcome yet.
+func expandAllHosts(outcomes map[string]string, hosts []cases.CampaignHost) {
+	outcome, ok := outcomes["all"]
+	if !ok || len(hosts) == 0 {
+		return
+	}
+	delete(outcomes, "all")
+	names := slices.Collect(maps.Keys(outcomes))
+	for _, h := range hosts {
+		if !slices.ContainsFunc(names, h.HasName) && (h.Outcome == "" || h.Outcome == cases.HostOpen) {
+			outcomes[h.Key] = outcome
+		}
+	}
 }
 
 // form returns the command that shows or edits a draft form. A form is an official document that the plan defines, such

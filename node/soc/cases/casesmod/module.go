@@ -3,6 +3,7 @@
 package casesmod
 
 import (
+	"context"
 	"slices"
 	"time"
 
@@ -40,6 +41,8 @@ type Module struct {
 	measureFacts func(entity string, at time.Time) map[string]string
 
 	Engine *cases.Engine
+	// ListNoticeObligations returns what is open about a received notice. A later module sets it.
+	ListNoticeObligations func(ctx context.Context, who cases.Caller, number string) ([]cases.Obligation, error)
 }
 
 // New returns the module, not yet open.

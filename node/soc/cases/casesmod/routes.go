@@ -3,6 +3,7 @@ package casesmod
 import (
 	"context"
 	"errors"
+	"fmt"
 
 	"fengsui/cascade/acts"
 	"fengsui/node/api"
@@ -86,6 +87,19 @@ func CaseProblem(err error) error {
 	return err
 }
 
+// addNoticeObligations completes the view of a notice that this site has received. It never fails, because the call may
+// already have changed the case.
+func (m *Module) addNoticeObligations(ctx context.Context, caller cases.Caller, v cases.View) cases.View {
+	if v.Kind != cases.KindWarning || v.Source != cases.SourceNotice || v.Site != m.Site {
+		return v
+	}
+	var err error
+	if v.Obligations, err = m.ListNoticeObligations(ctx, caller, v.Number); err != nil {
+		v.Notice = fmt.Sprintf("the open points of the notice could not be read: %v", err)
+	}
+	return v
+}
+
 func caseRoutes(router *api.Router, engine CasesPort, m *Module) {
 	addNotice := func(v cases.View, err error) (cases.View, error) {
 		if err == nil && v.Site != m.Site {
@@ -155,12 +169,24 @@ func caseRoutes(router *api.Router, engine CasesPort, m *Module) {
 		})
 	HandleCase(router, engine, Case,
 		func(ctx context.Context, caller cases.Caller, in *CaseInput) (cases.View, error) {
-			return addNotice(engine.View(ctx, caller, in.Number))
+			v, err := addNotice(engine.View(ctx, caller, in.Number))
+			if err != nil {
+				return v, err
+			}
+			return m.addNoticeObligations(ctx, caller, v), nil
 		})
 	// EnterCase records a new entry in a case.
 	HandleCase(router, engine, EnterCase,
 		func(ctx context.Context, caller cases.Caller, in *ChangeInput[cases.Entry]) (cases.View, error) {
-			return engine.Enter(ctx, caller, in.Number, in.Body)
+			v, err := engine.Enter(ctx, caller, in.Number, in.Body)
+			if _, isRefused := errors.AsType[*cases.Refusal](err); isRefused {
+				// A refused entry writes no command, so nothing else would audit it.
+				m.Recorder.RecordCall(ctx, EnterCase.ID, in.Number+" "+in.Body.What, string(api.CodeRefused))
+			}
+			if err != nil {
+				return v, err
+			}
+			return m.addNoticeObligations(ctx, caller, v), nil
 		})
 	HandleCase(router, engine, EditCaseForm,
 		func(ctx context.Context, caller cases.Caller, in *EditCaseFormInput) (cases.View, error) {

@@ -56,15 +56,15 @@ func Punctuality(w io.Writer, rows []cases.ReportingStats) error {
 func Brief(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
 	owed := slices.DeleteFunc(slices.Clone(v.Obligations), func(o cases.Obligation) bool {
-		return o.State == cases.StillOpen && o.Kind != cases.OwedAnswer
+		return o.State == cases.StillOpen && o.Kind != cases.OwedAnswer && v.Closed.IsZero()
 	})
-	return p.writeCase(v, p.deadlines(v), p.obligations(owed))
+	return p.writeCase(v, p.deadlines(v), p.hosts(v), p.obligations(owed))
 }
 
 // Full writes all details of a case.
 func Full(w io.Writer, v *cases.View) error {
 	p := printerFor(w)
-	return p.writeCase(v, p.deadlines(v), p.tasks(v), p.approvals(v), receivers(v), p.confirmations(v), files(v),
+	return p.writeCase(v, p.deadlines(v), p.hosts(v), p.tasks(v), p.approvals(v), receivers(v), p.confirmations(v), files(v),
 		p.timeline(v), p.obligations(v.Obligations), p.nextActions(v))
 }
 
@@ -210,6 +210,17 @@ func (p printer) obligations(list []cases.Obligation) *terminal.Table {
 		}
 		what := joinNonEmpty(" → ", joinNonEmpty(": ", p.term(o.From), p.term(o.What)), p.terms(o.To))
 		t.Row(o.ID, state, joinNonEmpty("; ", what, joinNonEmpty(": ", p.name(o.Who), o.Reason)))
+	}
+	return t
+}
+
+// hosts lists the hosts of a ticket with their outcomes.
+func (p printer) hosts(v *cases.View) *terminal.Table {
+	t := terminal.NewTable("host", "key", "outcome")
+	for _, h := range v.CampaignHosts {
+		if h.Key != "" {
+			t.Row(joinNonEmpty(" ", h.Name, h.Address), h.Key, cmp.Or(p.term(h.Outcome.Describe()), p.T("no outcome yet")))
+		}
 	}
 	return t
 }

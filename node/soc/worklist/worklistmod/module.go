@@ -176,6 +176,12 @@ func (m *Module) readCases(ctx context.Context, scope triage.Scope, state *workl
 	if err != nil || !who.Staff {
 		return err
 	}
+	if scope.Covers(&m.tree.Lineage, m.Site) {
+		hasDeadline := func(r *cases.Row) bool { return r.Kind == cases.KindIncident && r.NextDeadline != nil }
+		if state.ClosedIncidents, err = m.cases.Engine.ListRecentlyClosed(ctx, hasDeadline); err != nil {
+			return err
+		}
+	}
 	return m.cases.Engine.Each(ctx, who, cases.Filter{State: "open", Scope: string(scope)}, func(r *cases.Row) bool {
 		state.Cases = append(state.Cases, *r)
 		return true

@@ -4,6 +4,8 @@ import { useI18n } from 'vue-i18n'
 import IncidentClassSelect from './IncidentClassSelect.vue'
 import { useCaseDetails, useVocabulary, offerLabel, type EntryPrompt, type CaseView } from './case-details'
 import Grading from './Grading.vue'
+import HostOutcomeFields from './HostOutcomeFields.vue'
+import { listNewOutcomes } from './host-outcomes'
 import { offlineAttributes, type OfflineApprovalInput } from './offline-approval'
 import OfflineApprovalFields from './OfflineApprovalFields.vue'
 import PhoneContacts from './PhoneContacts.vue'
@@ -58,8 +60,7 @@ const confirmLabel = computed(() => {
   if (needsSignature) return t('cases.sign')
   // `offer.form` names an official form whose draft is submitted with the entry.
   const sendsForm = offer.form && !offer.sign
-  const isAnswer = offer.entry.what === 'retest asked for' && isReceivedTicket(view)
-  return t(sendsForm || isAnswer ? 'cases.send' : 'cases.record')
+  return t(sendsForm || (isAnswer && isReceivedTicket(view)) ? 'cases.send' : 'cases.record')
 })
 const title = computed(() => offer.title ?? offerLabel(offer))
 
@@ -71,6 +72,10 @@ const formValues = reactive<Record<string, string | undefined>>({
   ...offer.entry.said,
 })
 const text = ref(offer.entry.text ?? '')
+/** An answer gives each host of its ticket an outcome. A note may give some of them one. */
+const isAnswer = offer.entry.what === 'retest asked for'
+const hosts = computed(() => (isAnswer || asksFor('hosts') ? (view.campaign_hosts ?? []) : []))
+const chosenOutcomes = ref<Record<string, string>>({})
 /** Whether the entry is another person's approval, which was given on paper or by telephone. */
 const isOfflineApproval = !!offer.sign && !!offer.foreign
 const approval = reactive<OfflineApprovalInput>({ by: '', via: 'phone', at: '', reference: '' })
@@ -100,10 +105,10 @@ const choices = computed<Record<string, { value: string; label: string }[]>>(() 
   // A higher site's verdict that a report was falsified or withheld.
   finding: optionsOf('false', 'withheld'),
 }))
-/** The plain fields of the form. 'facts', 'class' and 'text' are left out, because they have their own controls. */
+/** The plain fields of the form. Those that have their own controls are left out. */
 const fields = computed(() =>
   [...(offer.ask ?? []), ...(formValues.outcome === 'handed over' ? ['receiver'] : [])]
-    .filter((name) => !['facts', 'class', 'text'].includes(name))
+    .filter((name) => !['facts', 'class', 'text', 'hosts'].includes(name))
     .map((name) => ({ name: name.replace('?', ''), required: !name.endsWith('?') })),
 )
 /** The name of the acting role. Without a role, the subject of the offer is used. */
@@ -134,6 +139,7 @@ async function submitEntry() {
     ...offer.entry,
     said: Object.fromEntries(filledParameters.map(([name, value]) => [name, String(value)])),
     text: text.value,
+    hosts: listNewOutcomes(hosts.value, chosenOutcomes.value),
     stated: statedBy.value,
     by,
     to: to ? [to] : offer.entry.to,
@@ -156,6 +162,7 @@ async function submitEntry() {
     <TicketRecipients v-if="offer.entry.what === 'notice sent'" :view />
     <PhoneContacts v-if="isStaff() && rolesToCall" :roles="rolesToCall" />
     <p v-if="['closed', 'dismissed'].includes(offer.entry.what)" class="warn">{{ t('cases.read_only_warning') }}</p>
+    <HostOutcomeFields v-if="hosts.length" v-model="chosenOutcomes" :hosts :required="isAnswer" />
     <label v-if="asksFor('text')" class="labelled">
       {{ t('cases.field.text') }}
       <textarea v-model.trim="text" name="text" rows="3" maxlength="4000" required />

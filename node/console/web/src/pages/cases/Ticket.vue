@@ -28,6 +28,7 @@ import Deadline from '../../parts/Deadline.vue'
 import SeverityIcon from '../../parts/SeverityIcon.vue'
 import Stages from '../../parts/Stages.vue'
 import ContentSection from '../../parts/ContentSection.vue'
+import { tree } from '../../tree'
 import { formatMinute } from '../../words/time'
 
 /**
@@ -75,6 +76,11 @@ function beginAnswer() {
   const about = t('received_ticket.answer_help', { site: nameOpener(view) })
   caseDetails.begin(caseDetails.offered('retest asked for')!, about, t('received_ticket.answer'))
 }
+/** A site's ticket to itself begins with the outcomes of its hosts, as a received one does. */
+const needsOwnOutcomes = computed(() => {
+  const isOwn = !isReceiver.value && view.site === tree.root?.site
+  return isOwn && !!view.sent && !view.closed && !!view.campaign_hosts?.some((host) => !host.answered)
+})
 /** The action of the main button: the first of the listed events that is on offer. */
 const primaryOffer = computed(() => {
   // A user who is not on the site's staff belongs to the unit, and can only ask for a retest.
@@ -138,6 +144,13 @@ const details = computed(() => {
         <div class="inline acts">
           <button v-if="primaryOffer && isReceiver" class="button main" @click="beginAnswer">
             {{ t('received_ticket.answer') }}…
+          </button>
+          <button
+            v-else-if="needsOwnOutcomes"
+            class="button main"
+            @click="caseDetails.beginOwn('noted', ['hosts', 'text'])"
+          >
+            {{ t('received_ticket.record_outcomes') }}…
           </button>
           <button v-else-if="primaryOffer" class="button main" @click="caseDetails.begin(primaryOffer)">
             {{ offerLabel(primaryOffer) }}…

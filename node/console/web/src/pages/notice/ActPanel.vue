@@ -37,6 +37,8 @@ const blocked = computed(() => new Set(values.value.flatMap((v) => v.blocks ?? [
 const codes = computed(() => allSites().map((s) => s.site))
 const describeDoubts = useBlockDoubts()
 const doubt = computed(() => describeDoubts(codes.value))
+const maxNoticesShown = 5
+const blockNotices = computed(() => preview.block_notices ?? [])
 const obstacle = computed(() => {
   if (!hasRight('triage') || !hasRight('cases')) return t('notice.act.no_right')
   return ticked.length || preview.vulnerabilities?.length ? '' : t('notice.act.no_tick')
@@ -71,6 +73,12 @@ const draftRequest = (): ActRequest => ({
           <RouterLink v-if="hasRight('system')" :to="blockingStep">{{ t('notice.act.choose_method') }}</RouterLink>
         </p>
         <p v-else-if="doubt" class="note warn">{{ doubt }}</p>
+        <p v-for="line in blockNotices.slice(0, maxNoticesShown)" :key="line" class="note warn">
+          {{ translateServerText(line) }}
+        </p>
+        <p v-if="blockNotices.length > maxNoticesShown" class="note warn">
+          {{ t('notice.act.more_notices', { n: blockNotices.length - maxNoticesShown }) }}
+        </p>
       </template>
       <label class="inline">
         <input v-model="shouldWatch" type="checkbox" name="watch" />

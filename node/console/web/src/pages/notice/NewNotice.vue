@@ -29,6 +29,7 @@ const input = ref<HTMLTextAreaElement>()
 onMounted(() => input.value?.focus())
 const text = ref('')
 const fileError = ref('')
+const documentNumber = ref('')
 /** What is previewed. It is undefined while the user types, so that no act can use an older text. */
 const source = shallowRef<Schemas['NoticeSource']>()
 let timer = 0
@@ -67,10 +68,14 @@ watch(source, () => {
   void reload()
 })
 const ticked = ref<string[]>([])
-watch(preview, (fresh) => (ticked.value = fresh?.values.filter((v) => v.ticked).map((v) => v.value) ?? []))
+watch(preview, (fresh) => {
+  ticked.value = fresh?.values.filter((v) => v.ticked).map((v) => v.value) ?? []
+  documentNumber.value = fresh?.document_number ?? ''
+})
 
 async function submit(request: ActRequest) {
-  const { number } = await unwrap(client.POST('/api/v1/received-notices', { body: source.value! }))
+  const body = { ...source.value, document_number: documentNumber.value }
+  const { number } = await unwrap(client.POST('/api/v1/received-notices', { body }))
   await act(number, request)
   await router.replace(`/notice/${number}`)
 }
@@ -95,6 +100,10 @@ async function submit(request: ActRequest) {
         <bdi v-if="source?.file" translate="no">{{ source.file.name }}</bdi>
         <span v-else class="note">{{ t('notice.formats') }}</span>
       </p>
+      <label v-if="preview" class="labelled">
+        {{ t('notice.document_number') }}
+        <input v-model.trim="documentNumber" name="document_number" maxlength="100" autocomplete="off" />
+      </label>
       <ErrorMessage :text="fileError || error" />
       <p v-if="preview?.warning" class="warn">{{ translateServerText(preview.warning) }}</p>
       <Progress v-if="busy && source" :title="t('notice.reading')" />

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ref } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { summarizeSites, type NoticeView } from './notice'
 import { client, unwrap } from '../../api/client'
@@ -8,6 +8,7 @@ import ConfirmDialog from '../../parts/ConfirmDialog.vue'
 import SideSection from '../../parts/SideSection.vue'
 import SignDialog from '../../parts/SignDialog.vue'
 import { formatDateTime } from '../../words/time'
+import { localizedWording } from '../../words/wording'
 
 /** The reply to a notice: its draft, its signature, and the closing of the record. */
 const { notice } = defineProps<{ notice: NoticeView }>()
@@ -15,7 +16,11 @@ const emit = defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 const dialog = ref<'sign' | 'close'>()
-const addressee = ref(notice.issuer ?? '')
+const addressee = ref(notice.reply?.to ?? notice.issuer ?? '')
+const openPoints = computed(() => notice.open_points ?? [])
+/** What the reply itself names as not done. */
+const statedPoints = computed(() => openPoints.value.filter((point) => point.id !== 'reply'))
+const needsSignature = computed(() => !notice.reply || !!notice.reply.outdated)
 
 const buildParams = () => ({ path: { number: notice.number } })
 const buildLink = (draft: boolean) =>
@@ -46,12 +51,10 @@ async function close() {
       <a v-if="notice.reply" class="button" :class="{ main: !notice.reply.outdated }" :href="buildLink(false)" download>
         {{ t('notice.reply.download') }}
       </a>
-      <template v-if="!notice.reply || notice.reply.outdated">
-        <button v-if="!notice.closed" class="button main" @click="dialog = 'sign'">
-          {{ t('notice.reply.sign') }}…
-        </button>
-        <a class="button" :href="buildLink(true)" download>{{ t('notice.reply.draft') }}</a>
-      </template>
+      <button v-if="!notice.final" class="button" :class="{ main: needsSignature }" @click="dialog = 'sign'">
+        {{ t(notice.reply ? 'notice.reply.sign_again' : 'notice.reply.sign') }}…
+      </button>
+      <a v-if="needsSignature" class="button" :href="buildLink(true)" download>{{ t('notice.reply.draft') }}</a>
       <button v-if="!notice.closed" class="button" @click="dialog = 'close'">{{ t('notice.close.action') }}…</button>
     </p>
     <SignDialog
@@ -62,7 +65,10 @@ async function close() {
       @close="dialog = undefined"
     >
       <p v-if="notice.sites.length">{{ summarizeSites(notice.sites) }}</p>
-      <p v-if="!notice.complete" class="warn">{{ t('notice.reply.incomplete') }}</p>
+      <div v-if="statedPoints.length">
+        <p class="warn">{{ t('notice.reply.incomplete') }}</p>
+        <p v-for="point in statedPoints" :key="point.id" class="second">{{ localizedWording(point.text) }}</p>
+      </div>
       <label class="labelled">
         {{ t('notice.reply.to') }}
         <input v-model.trim="addressee" name="to" maxlength="100" autocomplete="off" />
@@ -77,7 +83,12 @@ async function close() {
       :error
       @confirmed="run(close)"
       @cancel="dialog = undefined"
-    />
+    >
+      <div v-if="openPoints.length" class="open-points">
+        <p class="warn">{{ t('notice.close.open') }}</p>
+        <p v-for="point in openPoints" :key="point.id">{{ localizedWording(point.text) }}</p>
+      </div>
+    </ConfirmDialog>
   </SideSection>
 </template>
 

@@ -6,6 +6,7 @@ import { casePath } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 import DataTable from '../../parts/DataTable.vue'
 import { formatDateTime } from '../../words/time'
+import { localizedWording } from '../../words/wording'
 import { outcomeTones } from '../orders/order'
 import { formatOutcome } from '../orders/wording'
 import { activityLink } from '../search/pivot-links'
@@ -27,6 +28,9 @@ const sites = computed(() =>
   [...notice.sites].sort((a, b) => siteStates.indexOf(a.state) - siteStates.indexOf(b.state)),
 )
 const listHits = ({ site, hits = [] }: NoticeSite) => (expanded.has(site) ? hits : hits.slice(0, maxHitsShown))
+
+const listOutcomes = ({ site, outcomes = [] }: NoticeSite) =>
+  expanded.has(site) ? outcomes : outcomes.slice(0, maxHitsShown)
 
 function describeResult({ state, hosts, days, whole, lower_bound }: NoticeSite) {
   if (state === 'waiting' && notice.act?.searching) return t('notice.searching')
@@ -73,6 +77,9 @@ function describeResult({ state, hosts, days, whole, lower_bound }: NoticeSite) 
         <span v-if="site.block" :class="outcomeTones[site.block.state]" :data-label="t('notice.column.block')">
           {{ formatOutcome(site.block) }}
         </span>
+        <p v-if="site.skipped_networks" class="note">
+          {{ t('notice.skipped_networks', { list: site.skipped_networks.join(t('word.comma')) }) }}
+        </p>
       </td>
       <td class="work">
         <div v-for="ticket in site.tickets" :key="ticket.number">
@@ -81,6 +88,10 @@ function describeResult({ state, hosts, days, whole, lower_bound }: NoticeSite) 
           </RouterLink>
           <p v-if="ticket.answer" class="note" translate="no">{{ ticket.answer }}</p>
         </div>
+        <p v-for="(host, i) in listOutcomes(site)" :key="i" class="hit host-outcome">
+          <bdi class="note">{{ host.name || host.address || t('notice.unknown_host') }}</bdi>
+          <span>{{ localizedWording(host.text) }}</span>
+        </p>
       </td>
     </DataTable>
   </ContentSection>

@@ -36,8 +36,10 @@ export function summarizeSites(sites: NoticeSite[]): string {
 export const formatDays = (ranges: Schemas['NoticeDayRange'][]) =>
   ranges.map(({ from, to }) => (from === to ? from : t('notice.day_range', { from, to }))).join(t('word.comma'))
 
-export function formatTicketState({ outcome, done, sent }: Schemas['NoticeTicket']): string {
+export function formatTicketState({ outcome, done, answered, has_outcomes, sent }: Schemas['NoticeTicket']): string {
   if (outcome) return t(`notice.ticket.${outcome.replace(' ', '_')}`)
   if (done) return t('notice.ticket.done')
-  return t(sent ? 'notice.ticket.open' : 'notice.ticket.unsent')
+  if (answered) return t('notice.ticket.answered')
+  if (!sent) return t('notice.ticket.unsent')
+  return t(has_outcomes ? 'notice.ticket.working' : 'notice.ticket.open')
 }
