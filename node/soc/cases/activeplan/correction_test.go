@@ -9,10 +9,11 @@ import (
 	"fengsui/node/soc/plan/eval"
 )
 
-// The digests are those of releases 0.4.0 to 0.6.0. Sites' plans are based on these texts.
+// The digests are those of releases 0.4.0 to 0.7.0. Sites' plans are based on these texts.
 func TestEarlierVersionsNeverChange(t *testing.T) {
 	for name, want := range map[string]string{
 		"default@2": "9b5a33d81fbd",
+		"default@3": "b752750784bc",
 		"j1@2":      "aa65e5ab09e1",
 		"j2@2":      "6b99a500de2c",
 		"l@2":       "4f37bfb7efee",

@@ -55,7 +55,7 @@ func TestAnExample(t *testing.T) {
 	}
 	if got.Level != 3 || got.Rule != 7 || got.Clause != "C-1.4 (3)①" ||
 		!slices.Equal(got.Procedures, []string{"NAI"}) ||
-		!slices.Equal(slices.Compact(due), []string{"17 14:24", "17 14:38", "17 15:18", "20 14:18"}) {
+		!slices.Equal(slices.Compact(due), []string{"17 14:24", "17 14:38", "17 15:18", "17 17:24", "20 14:18"}) {
 		t.Errorf("got %+v", got)
 	}
 }

@@ -55,9 +55,10 @@ export default async function (stage) {
     await press(county, head, '记录通话')
     await sees(county, '.phones', /100\d{8}/)
     // The dialog lists every call that is owed. Only the first has been made.
-    for (const id of ['report.call-gov', 'report.call-party']) await county.uncheck(`dialog [data-duty="${id}"] [type=checkbox]`)
+    for (const id of ['report.call-gov', 'report.call-party', 'national.other']) await county.uncheck(`dialog [data-duty="${id}"] [type=checkbox]`)
     await examine(county, { name: 'incident-calls' })
     await answer(county, { answered: '罗文斌', at: 23 })
+    await does(county, clock('national.other'), '记录通话', { answered: '黄立新' })
     await does(county, clock('report.call-gov'), '记录通话', { answered: '周敏', at: 15 })
     await sees(county, clock('report.call-gov'), '按时')
     await open(county, '/situation', '.needs li:first-child:has-text("已超时")')
