@@ -159,7 +159,7 @@ func TestClosingANoticeNamesWhatIsOpen(t *testing.T) {
 		n := s.add("440100", "n1", "")
 		handled := n.runCommand("warning handle", "- --yes --document-number 7号", "木马回连 203.0.113.51")
 		number := regexp.MustCompile(`440100-\d{4}-\d{4}`).FindString(handled.String())
-		n.wantOutput("warning enter", number+" closed", "No events to search", "No reply is signed")
+		n.wantOutput("warning enter", number+" closed", ": 440100.", "block of some addresses was refused", "No reply is signed")
 		file := filepath.Join(t.TempDir(), "reply.docx")
 		n.wantOutput("warning reply", number+" "+file+" --yes --stated 林晓彤", "the reply that 林晓彤")
 		n.wantNoOutput("warning show", number, "No reply is signed")
@@ -184,5 +184,17 @@ func TestATicketTakesTheOutcomesOfItsHostsFromTheCommandLine(t *testing.T) {
 		n.wantRefusal("ticket enter", number+" 申请复测 --host pc-8=done", "is no outcome of a host")
 		n.wantOutput("ticket enter", number+" 申请复测 --host PC-8=open --host all=cleaned", "stage: fix", "still open", "cleaned")
 		n.wantOutput("ticket enter", number+" 申请复测 --host all=isolated", "stage: retest", "isolated", "cleaned")
+	})
+}
+
+func TestANoticeNamesTheNetworkThatADeviceLeavesOut(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		county.addScriptDevice()
+		county.wantOutput("enforce method", "device border")
+		file := city.writeList("恶意IP：203.0.113.51、198.51.100.0/24")
+		city.awaitOutput("warning handle", file+" --dry-run", "leaves out 1, such as 198.51.100.0/24")
+		handled := city.runCommand("warning handle", file+" --yes", "")
+		number := regexp.MustCompile(`440100-\d{4}-\d{4}`).FindString(handled.String())
+		city.awaitOutput("warning progress", number, "a device takes no networks, and leaves out 1: 198.51.100.0/24")
 	})
 }

@@ -76,7 +76,8 @@ func TestAPreviewSaysWhatADeviceCannotTake(t *testing.T) {
 		}
 		args := "--site 440106 --dry --file " + city.writeList(lines...)
 		city.awaitOutput("response block", args, "440106 takes 500 of 1101")
-		city.wantOutput("response block", args, "has no room for 600 of these", "takes no networks, and leaves out 1, such as 198.51.100.0/24")
+		city.wantOutput("response block", args, "has no room for 600 of these",
+			"takes no networks, and leaves out 1, such as 198.51.100.0/24")
 
 		city.wantRefusal("response block", "198.51.100.0/24 --site 440106 --reason notice", "takes no networks", "not in force")
 		city.s.pass(time.Minute)

@@ -372,6 +372,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 	v := &h.verdict
 	strongest := v.grounds[0]
 	asset, _ := h.asset(views)
+	isRecent := time.Since(v.lastHappened) < activeWindow
 	out := Host{
 		ID:          h.id(),
 		Site:        h.site,
@@ -388,7 +389,7 @@ func (svc *Service) describe(h *host, views directories) Host {
 		Role:        h.role(asset),
 		First:       v.first,
 		Last:        v.last,
-		Active:      !v.state.IsClosed() && !v.restsOnChecks() && time.Since(v.lastHappened) < activeWindow && v.lastHappened.After(v.contained),
+		Active:      !v.state.IsClosed() && !v.restsOnChecks() && isRecent && v.lastHappened.After(v.contained),
 		Confirmed:   v.confirmed,
 		Reopened:    v.reopened,
 		Contained:   v.contained,

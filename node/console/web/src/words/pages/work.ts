@@ -61,7 +61,10 @@ export default {
     ],
     record_outcomes: ['记录主机的处置结果', 'Record the outcomes of hosts'],
     all_hosts: ['所有未办完的主机', 'All hosts that are not done'],
-    stays_open: ['仍有主机在排查时，工单留在本级待办中。', 'While a host is still open, the ticket stays in your list of work.'],
+    stays_open: [
+      '仍有主机在排查时，工单留在本级待办中。',
+      'While a host is still open, the ticket stays in your list of work.',
+    ],
     outcome: {
       none: ['未填写结果', 'No outcome yet'],
       cleaned: ['已清除', 'Cleaned'],
