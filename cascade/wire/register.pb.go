@@ -1046,7 +1046,7 @@ type HeartbeatReply struct {
 	Time          int64                  `protobuf:"varint,3,opt,name=time,proto3" json:"time,omitempty"`                                     // parent's clock, ns
 	Nodes         []*NodeAddress         `protobuf:"bytes,4,rep,name=nodes,proto3" json:"nodes,omitempty"`                                    // of the parent site, now
 	ClockTrusted  bool                   `protobuf:"varint,5,opt,name=clock_trusted,json=clockTrusted,proto3" json:"clock_trusted,omitempty"` // the parent has seen no unconfirmed jump of its clock
-	Levels        []*SiteLevel           `protobuf:"bytes,6,rep,name=levels,proto3" json:"levels,omitempty"`                                  // of the parent and the sites above it, nearest first; releases up to 0.6.0 send none
+	Levels        []*SiteLevel           `protobuf:"bytes,6,rep,name=levels,proto3" json:"levels,omitempty"`                                  // of the parent and the sites above it, nearest first; only releases that are too old send none
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1301,7 +1301,7 @@ type SiteState struct {
 	Trouble       string                 `protobuf:"bytes,16,opt,name=trouble,proto3" json:"trouble,omitempty"`        // why its line is not where the chart wants it
 	Probe         bool                   `protobuf:"varint,17,opt,name=probe,proto3" json:"probe,omitempty"`
 	Health        []byte                 `protobuf:"bytes,18,opt,name=health,proto3" json:"health,omitempty"` // an encoded SiteHealth. Opaque, so that every release stores and relays it alike
-	Level         uint32                 `protobuf:"varint,19,opt,name=level,proto3" json:"level,omitempty"`  // of abilities, the lowest of its nodes; 0: not known, or a release up to 0.6.0
+	Level         uint32                 `protobuf:"varint,19,opt,name=level,proto3" json:"level,omitempty"`  // of abilities, the lowest of its nodes; 0: not known, or a release that is too old
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1694,7 +1694,7 @@ type SiteProblem struct {
 	Node          string                 `protobuf:"bytes,3,opt,name=node,proto3" json:"node,omitempty"`
 	Detail        string                 `protobuf:"bytes,4,opt,name=detail,proto3" json:"detail,omitempty"`
 	Since         int64                  `protobuf:"varint,5,opt,name=since,proto3" json:"since,omitempty"` // unix seconds
-	Code          string                 `protobuf:"bytes,6,opt,name=code,proto3" json:"code,omitempty"`    // CAUSE or CAUSE.VARIANT; releases up to 0.5.0 send none
+	Code          string                 `protobuf:"bytes,6,opt,name=code,proto3" json:"code,omitempty"`    // CAUSE or CAUSE.VARIANT
 	Args          []string               `protobuf:"bytes,7,rep,name=args,proto3" json:"args,omitempty"`    // of the code's sentence; detail is for readers that do not know the code
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache

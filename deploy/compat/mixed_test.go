@@ -73,7 +73,7 @@ func buildSite(t *testing.T, program string) *node {
 	n.replay("--wait")
 	n.run("user", "add", "duty1", "--role", "duty")
 	n.run("node", "backup", "--to", here+"backup")
-	n.run("ledger", "export", here+"ledger.export", "--why", "a test")
+	n.run("ledger", "export", here+"ledger.export", "--reason", "a test")
 	stop(n)
 	return n
 }
