@@ -107,7 +107,7 @@ func readDatagrams(in Intake, s *net.UDPConn, handle DatagramHandler) error {
 		}
 		if oobLen > 0 { // the kernel reports only a total, so new drops are attributed to the current sender
 			if total, ok := dropped(oob[:oobLen]); ok && total != droppedSoFar {
-				from.CountDropped(uint64(total - droppedSoFar))
+				from.CountLost(uint64(total - droppedSoFar))
 				droppedSoFar = total
 			}
 		}

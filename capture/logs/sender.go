@@ -23,6 +23,8 @@ type Sender struct {
 
 	Encoding string // as returned by ParseEncoding; "" = detect from the lines
 
+	OnLoss func(lines uint64) // called by CountLost; may be nil
+
 	clockOffset offsetTracker
 
 	lines, bytes, shed, truncated, unparsed atomic.Uint64
@@ -66,6 +68,14 @@ func (s *Sender) CountLine(size int, now int64) {
 
 // CountDropped counts lines that were dropped (shed) for lack of capacity.
 func (s *Sender) CountDropped(n uint64) { s.shed.Add(n) }
+
+// CountLost is like CountDropped, for lines that never reached the node and will not be sent again.
+func (s *Sender) CountLost(n uint64) {
+	s.CountDropped(n)
+	if s.OnLoss != nil {
+		s.OnLoss(n)
+	}
+}
 
 // Cut counts a line that was truncated because it was longer than FrameMax.
 func (s *Sender) Cut() { s.truncated.Add(1) }

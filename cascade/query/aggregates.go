@@ -194,10 +194,10 @@ func kthCount(values []*wire.Value, k int) uint64 {
 func coversSites(later, earlier *Answer) bool {
 	answered := map[identity.Site]bool{}
 	for _, s := range later.Sites {
-		answered[identity.Site(s.GetSite())] = s.GetCompleteness() == wire.Answered
+		answered[identity.Site(s.GetSite())] = hasSearchedAllItHolds(s)
 	}
 	for _, s := range earlier.Sites {
-		if s.GetCompleteness() == wire.Answered && !answered[identity.Site(s.GetSite())] {
+		if hasSearchedAllItHolds(s) && !answered[identity.Site(s.GetSite())] {
 			return false
 		}
 	}

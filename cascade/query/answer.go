@@ -159,6 +159,7 @@ func truncateSites(sites []*wire.SiteAnswer) []*wire.SiteAnswer {
 	for _, s := range sites[:min(len(sites), wire.SummarySitesMax)] {
 		if len(s.GetText()) > truncatedTextBytes {
 			s = proto.CloneOf(s)
+			s.Gaps = nil // the site stays partial
 			// The cut may split a character. Clip makes the text valid again.
 			s.Text = wire.Clip(s.Text[:truncatedTextBytes])
 		}

@@ -223,6 +223,10 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 	if h.cfg.Holdings != nil && askedFromAbove && isAlertQuery {
 		status.Holdings = h.cfg.Holdings() // read after the search, so that the holdings cover every counted alert
 	}
+	var gaps GapError
+	if errors.As(err, &gaps) {
+		err = nil
+	}
 	var refusal *wire.Error
 	switch {
 	case err == nil && p.overBudget && isNodeLocal(q.GetStore()):
@@ -232,7 +236,8 @@ func (h *Hub) searchSite(ctx context.Context, q *wire.Query, site identity.Site,
 		status.Code = wire.CodeTooLarge
 		status.Text = overBudgetText
 	case err == nil:
-		// The search is complete, so the status stays Answered.
+		// The search is complete, so the status stays Answered unless the store has gaps.
+		setGaps(status, gaps)
 	// The site is a child that is a third-party platform, and its search timed out.
 	case site != h.cfg.Site && errors.Is(err, context.DeadlineExceeded):
 		status.Completeness = wire.Late

@@ -145,13 +145,17 @@ func (m *merger) addPeerNode(p *partialResult, site identity.Site) {
 	switch peer := merged.GetCompleteness(); {
 	case before.GetCompleteness() == wire.Refused || peer == wire.Refused:
 		merged.Completeness = wire.Refused
-	case peer != wire.Answered:
+		merged.Gaps = nil
+	case !hasSearchedAllItHolds(merged):
 		merged.Completeness = wire.Partial
-	case before.GetCompleteness() != wire.Answered:
-		// The other node has answered in full, so the earlier failure stays, with its reason.
+	case !hasSearchedAllItHolds(before):
+		// The other node has searched all that it holds, so the earlier failure stays, with its reason.
 		merged.Completeness = before.Completeness
 		merged.Code = before.Code
 		merged.Text = before.Text
+		merged.Gaps = nil
+	default:
+		setGaps(merged, append(ListGaps(before), ListGaps(merged)...))
 	}
 	merged.Matched += before.GetMatched()
 	merged.TookMs = max(merged.TookMs, before.GetTookMs())
@@ -248,7 +252,8 @@ func (m *merger) answer() *Answer {
 	out := &Answer{ID: [wire.IDBytes]byte(m.q.GetId()), Rows: m.selectRows(), Copied: m.matchesFromCopies}
 	for _, s := range m.sites {
 		// The site whose row exceeded the byte budget is reported as partial.
-		if m.overBudget && s.GetSite() == m.firstDropped.GetOrigin() && s.GetCompleteness() == wire.Answered {
+		if m.overBudget && s.GetSite() == m.firstDropped.GetOrigin() && hasSearchedAllItHolds(s) {
+			s.Gaps = nil
 			s.Completeness = wire.Partial
 			s.Code = wire.CodeTooLarge
 			s.Text = overBudgetText

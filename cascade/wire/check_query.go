@@ -113,8 +113,19 @@ func (a *SiteAnswer) Check() error {
 		return malformed("completeness", "missing")
 	}
 	return firstError(checkSite("site", a.GetSite()), sanitizeField("text", &a.Text, TextBytesMax),
-		checkMax("holdings.lanes", len(a.GetHoldings().GetLanes()), HeldStreamsMax))
+		checkMax("holdings.lanes", len(a.GetHoldings().GetLanes()), HeldStreamsMax),
+		checkMax("gaps", len(a.GetGaps()), StoreGapsMax), checkEach("gaps", a.GetGaps()))
 }
+
+// Check implements Checker.
+func (g *StoreGap) Check() error {
+	if g.GetUntil() < g.GetFrom() {
+		return malformed("until", "before from")
+	}
+	return checkText("store", g.GetStore(), storeNameBytesMax)
+}
+
+const storeNameBytesMax = 16
 
 // Check implements Checker. The list of sites comes with the last page.
 func (p *AnswerPage) Check() error {

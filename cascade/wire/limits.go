@@ -93,6 +93,8 @@ const (
 	AggregateBytesMax     = 300 << 10
 	// AggregateStateBytesMax limits the partial statistics in the answer of one site and those below it.
 	AggregateStateBytesMax = 4 << 20
+	// StoreGapsMax caps the gaps that one site names in an answer.
+	StoreGapsMax = 8
 	// QueryTimeMax caps how long one query may run.
 	QueryTimeMax = 5 * time.Minute
 	// QueriesOpenMax caps the concurrent queries of one session.

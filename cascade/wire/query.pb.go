@@ -920,6 +920,7 @@ type SiteAnswer struct {
 	Code          Code                   `protobuf:"varint,5,opt,name=code,proto3,enum=fengsui.cascade.v1.Code" json:"code,omitempty"` // for refused and partial
 	Text          string                 `protobuf:"bytes,6,opt,name=text,proto3" json:"text,omitempty"`
 	Holdings      *Holdings              `protobuf:"bytes,7,opt,name=holdings,proto3" json:"holdings,omitempty"` // with an answer about alerts to a site above
+	Gaps          []*StoreGap            `protobuf:"bytes,8,rep,name=gaps,proto3" json:"gaps,omitempty"`         // with a partial answer that lacks nothing else, so that asking again finds no more
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -1003,6 +1004,82 @@ func (x *SiteAnswer) GetHoldings() *Holdings {
 	return nil
 }
 
+func (x *SiteAnswer) GetGaps() []*StoreGap {
+	if x != nil {
+		return x.Gaps
+	}
+	return nil
+}
+
+// StoreGap is a period of which a store has dropped or lost events.
+type StoreGap struct {
+	state         protoimpl.MessageState `protogen:"open.v1"`
+	Store         string                 `protobuf:"bytes,1,opt,name=store,proto3" json:"store,omitempty"` // events or logs
+	From          int64                  `protobuf:"varint,2,opt,name=from,proto3" json:"from,omitempty"`  // ns since 1970
+	Until         int64                  `protobuf:"varint,3,opt,name=until,proto3" json:"until,omitempty"`
+	Events        uint64                 `protobuf:"varint,4,opt,name=events,proto3" json:"events,omitempty"` // 0 = not known
+	unknownFields protoimpl.UnknownFields
+	sizeCache     protoimpl.SizeCache
+}
+
+func (x *StoreGap) Reset() {
+	*x = StoreGap{}
+	mi := &file_query_proto_msgTypes[11]
+	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+	ms.StoreMessageInfo(mi)
+}
+
+func (x *StoreGap) String() string {
+	return protoimpl.X.MessageStringOf(x)
+}
+
+func (*StoreGap) ProtoMessage() {}
+
+func (x *StoreGap) ProtoReflect() protoreflect.Message {
+	mi := &file_query_proto_msgTypes[11]
+	if x != nil {
+		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
+		if ms.LoadMessageInfo() == nil {
+			ms.StoreMessageInfo(mi)
+		}
+		return ms
+	}
+	return mi.MessageOf(x)
+}
+
+// Deprecated: Use StoreGap.ProtoReflect.Descriptor instead.
+func (*StoreGap) Descriptor() ([]byte, []int) {
+	return file_query_proto_rawDescGZIP(), []int{11}
+}
+
+func (x *StoreGap) GetStore() string {
+	if x != nil {
+		return x.Store
+	}
+	return ""
+}
+
+func (x *StoreGap) GetFrom() int64 {
+	if x != nil {
+		return x.From
+	}
+	return 0
+}
+
+func (x *StoreGap) GetUntil() int64 {
+	if x != nil {
+		return x.Until
+	}
+	return 0
+}
+
+func (x *StoreGap) GetEvents() uint64 {
+	if x != nil {
+		return x.Events
+	}
+	return 0
+}
+
 // Holdings says how far a site holds its own alerts of earlier epochs. After a restore the sites above may hold more.
 type Holdings struct {
 	state         protoimpl.MessageState `protogen:"open.v1"`
@@ -1014,7 +1091,7 @@ type Holdings struct {
 
 func (x *Holdings) Reset() {
 	*x = Holdings{}
-	mi := &file_query_proto_msgTypes[11]
+	mi := &file_query_proto_msgTypes[12]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1026,7 +1103,7 @@ func (x *Holdings) String() string {
 func (*Holdings) ProtoMessage() {}
 
 func (x *Holdings) ProtoReflect() protoreflect.Message {
-	mi := &file_query_proto_msgTypes[11]
+	mi := &file_query_proto_msgTypes[12]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1039,7 +1116,7 @@ func (x *Holdings) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use Holdings.ProtoReflect.Descriptor instead.
 func (*Holdings) Descriptor() ([]byte, []int) {
-	return file_query_proto_rawDescGZIP(), []int{11}
+	return file_query_proto_rawDescGZIP(), []int{12}
 }
 
 func (x *Holdings) GetEpoch() uint32 {
@@ -1067,7 +1144,7 @@ type HeldLane struct {
 
 func (x *HeldLane) Reset() {
 	*x = HeldLane{}
-	mi := &file_query_proto_msgTypes[12]
+	mi := &file_query_proto_msgTypes[13]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1079,7 +1156,7 @@ func (x *HeldLane) String() string {
 func (*HeldLane) ProtoMessage() {}
 
 func (x *HeldLane) ProtoReflect() protoreflect.Message {
-	mi := &file_query_proto_msgTypes[12]
+	mi := &file_query_proto_msgTypes[13]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1092,7 +1169,7 @@ func (x *HeldLane) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use HeldLane.ProtoReflect.Descriptor instead.
 func (*HeldLane) Descriptor() ([]byte, []int) {
-	return file_query_proto_rawDescGZIP(), []int{12}
+	return file_query_proto_rawDescGZIP(), []int{13}
 }
 
 func (x *HeldLane) GetEpoch() uint32 {
@@ -1132,7 +1209,7 @@ type AnswerPage struct {
 
 func (x *AnswerPage) Reset() {
 	*x = AnswerPage{}
-	mi := &file_query_proto_msgTypes[13]
+	mi := &file_query_proto_msgTypes[14]
 	ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 	ms.StoreMessageInfo(mi)
 }
@@ -1144,7 +1221,7 @@ func (x *AnswerPage) String() string {
 func (*AnswerPage) ProtoMessage() {}
 
 func (x *AnswerPage) ProtoReflect() protoreflect.Message {
-	mi := &file_query_proto_msgTypes[13]
+	mi := &file_query_proto_msgTypes[14]
 	if x != nil {
 		ms := protoimpl.X.MessageStateOf(protoimpl.Pointer(x))
 		if ms.LoadMessageInfo() == nil {
@@ -1157,7 +1234,7 @@ func (x *AnswerPage) ProtoReflect() protoreflect.Message {
 
 // Deprecated: Use AnswerPage.ProtoReflect.Descriptor instead.
 func (*AnswerPage) Descriptor() ([]byte, []int) {
-	return file_query_proto_rawDescGZIP(), []int{13}
+	return file_query_proto_rawDescGZIP(), []int{14}
 }
 
 func (x *AnswerPage) GetId() []byte {
@@ -1278,7 +1355,7 @@ const file_query_proto_rawDesc = "" +
 	"\x02id\x18\x02 \x01(\fR\x02id\x12\x12\n" +
 	"\x04type\x18\x03 \x01(\tR\x04type\x12\x0e\n" +
 	"\x02at\x18\x04 \x01(\x03R\x02at\x12\x18\n" +
-	"\apayload\x18\x05 \x01(\fR\apayload\"\x95\x02\n" +
+	"\apayload\x18\x05 \x01(\fR\apayload\"\xc7\x02\n" +
 	"\n" +
 	"SiteAnswer\x12\x12\n" +
 	"\x04site\x18\x01 \x01(\tR\x04site\x12D\n" +
@@ -1287,7 +1364,13 @@ const file_query_proto_rawDesc = "" +
 	"\atook_ms\x18\x04 \x01(\rR\x06tookMs\x12,\n" +
 	"\x04code\x18\x05 \x01(\x0e2\x18.fengsui.cascade.v1.CodeR\x04code\x12\x12\n" +
 	"\x04text\x18\x06 \x01(\tR\x04text\x128\n" +
-	"\bholdings\x18\a \x01(\v2\x1c.fengsui.cascade.v1.HoldingsR\bholdings\"T\n" +
+	"\bholdings\x18\a \x01(\v2\x1c.fengsui.cascade.v1.HoldingsR\bholdings\x120\n" +
+	"\x04gaps\x18\b \x03(\v2\x1c.fengsui.cascade.v1.StoreGapR\x04gaps\"b\n" +
+	"\bStoreGap\x12\x14\n" +
+	"\x05store\x18\x01 \x01(\tR\x05store\x12\x12\n" +
+	"\x04from\x18\x02 \x01(\x03R\x04from\x12\x14\n" +
+	"\x05until\x18\x03 \x01(\x03R\x05until\x12\x16\n" +
+	"\x06events\x18\x04 \x01(\x04R\x06events\"T\n" +
 	"\bHoldings\x12\x14\n" +
 	"\x05epoch\x18\x01 \x01(\rR\x05epoch\x122\n" +
 	"\x05lanes\x18\x02 \x03(\v2\x1c.fengsui.cascade.v1.HeldLaneR\x05lanes\"P\n" +
@@ -1326,7 +1409,7 @@ func file_query_proto_rawDescGZIP() []byte {
 }
 
 var file_query_proto_enumTypes = make([]protoimpl.EnumInfo, 1)
-var file_query_proto_msgTypes = make([]protoimpl.MessageInfo, 14)
+var file_query_proto_msgTypes = make([]protoimpl.MessageInfo, 15)
 var file_query_proto_goTypes = []any{
 	(Completeness)(0),   // 0: fengsui.cascade.v1.Completeness
 	(*QueryDown)(nil),   // 1: fengsui.cascade.v1.QueryDown
@@ -1340,34 +1423,36 @@ var file_query_proto_goTypes = []any{
 	(*QueryCancel)(nil), // 9: fengsui.cascade.v1.QueryCancel
 	(*Row)(nil),         // 10: fengsui.cascade.v1.Row
 	(*SiteAnswer)(nil),  // 11: fengsui.cascade.v1.SiteAnswer
-	(*Holdings)(nil),    // 12: fengsui.cascade.v1.Holdings
-	(*HeldLane)(nil),    // 13: fengsui.cascade.v1.HeldLane
-	(*AnswerPage)(nil),  // 14: fengsui.cascade.v1.AnswerPage
-	(*Status)(nil),      // 15: fengsui.cascade.v1.Status
-	(Code)(0),           // 16: fengsui.cascade.v1.Code
+	(*StoreGap)(nil),    // 12: fengsui.cascade.v1.StoreGap
+	(*Holdings)(nil),    // 13: fengsui.cascade.v1.Holdings
+	(*HeldLane)(nil),    // 14: fengsui.cascade.v1.HeldLane
+	(*AnswerPage)(nil),  // 15: fengsui.cascade.v1.AnswerPage
+	(*Status)(nil),      // 16: fengsui.cascade.v1.Status
+	(Code)(0),           // 17: fengsui.cascade.v1.Code
 }
 var file_query_proto_depIdxs = []int32{
 	4,  // 0: fengsui.cascade.v1.QueryDown.query:type_name -> fengsui.cascade.v1.Query
 	9,  // 1: fengsui.cascade.v1.QueryDown.cancel:type_name -> fengsui.cascade.v1.QueryCancel
 	3,  // 2: fengsui.cascade.v1.QueryUp.hello:type_name -> fengsui.cascade.v1.QueryHello
-	14, // 3: fengsui.cascade.v1.QueryUp.page:type_name -> fengsui.cascade.v1.AnswerPage
-	15, // 4: fengsui.cascade.v1.QueryUp.end:type_name -> fengsui.cascade.v1.Status
+	15, // 3: fengsui.cascade.v1.QueryUp.page:type_name -> fengsui.cascade.v1.AnswerPage
+	16, // 4: fengsui.cascade.v1.QueryUp.end:type_name -> fengsui.cascade.v1.Status
 	10, // 5: fengsui.cascade.v1.Query.after:type_name -> fengsui.cascade.v1.Row
 	5,  // 6: fengsui.cascade.v1.Query.figure:type_name -> fengsui.cascade.v1.Figure
 	7,  // 7: fengsui.cascade.v1.Figures.values:type_name -> fengsui.cascade.v1.Value
 	8,  // 8: fengsui.cascade.v1.Figures.steps:type_name -> fengsui.cascade.v1.Step
 	0,  // 9: fengsui.cascade.v1.SiteAnswer.completeness:type_name -> fengsui.cascade.v1.Completeness
-	16, // 10: fengsui.cascade.v1.SiteAnswer.code:type_name -> fengsui.cascade.v1.Code
-	12, // 11: fengsui.cascade.v1.SiteAnswer.holdings:type_name -> fengsui.cascade.v1.Holdings
-	13, // 12: fengsui.cascade.v1.Holdings.lanes:type_name -> fengsui.cascade.v1.HeldLane
-	10, // 13: fengsui.cascade.v1.AnswerPage.rows:type_name -> fengsui.cascade.v1.Row
-	11, // 14: fengsui.cascade.v1.AnswerPage.sites:type_name -> fengsui.cascade.v1.SiteAnswer
-	6,  // 15: fengsui.cascade.v1.AnswerPage.figures:type_name -> fengsui.cascade.v1.Figures
-	16, // [16:16] is the sub-list for method output_type
-	16, // [16:16] is the sub-list for method input_type
-	16, // [16:16] is the sub-list for extension type_name
-	16, // [16:16] is the sub-list for extension extendee
-	0,  // [0:16] is the sub-list for field type_name
+	17, // 10: fengsui.cascade.v1.SiteAnswer.code:type_name -> fengsui.cascade.v1.Code
+	13, // 11: fengsui.cascade.v1.SiteAnswer.holdings:type_name -> fengsui.cascade.v1.Holdings
+	12, // 12: fengsui.cascade.v1.SiteAnswer.gaps:type_name -> fengsui.cascade.v1.StoreGap
+	14, // 13: fengsui.cascade.v1.Holdings.lanes:type_name -> fengsui.cascade.v1.HeldLane
+	10, // 14: fengsui.cascade.v1.AnswerPage.rows:type_name -> fengsui.cascade.v1.Row
+	11, // 15: fengsui.cascade.v1.AnswerPage.sites:type_name -> fengsui.cascade.v1.SiteAnswer
+	6,  // 16: fengsui.cascade.v1.AnswerPage.figures:type_name -> fengsui.cascade.v1.Figures
+	17, // [17:17] is the sub-list for method output_type
+	17, // [17:17] is the sub-list for method input_type
+	17, // [17:17] is the sub-list for extension type_name
+	17, // [17:17] is the sub-list for extension extendee
+	0,  // [0:17] is the sub-list for field type_name
 }
 
 func init() { file_query_proto_init() }
@@ -1391,7 +1476,7 @@ func file_query_proto_init() {
 			GoPackagePath: reflect.TypeOf(x{}).PkgPath(),
 			RawDescriptor: unsafe.Slice(unsafe.StringData(file_query_proto_rawDesc), len(file_query_proto_rawDesc)),
 			NumEnums:      1,
-			NumMessages:   14,
+			NumMessages:   15,
 			NumExtensions: 0,
 			NumServices:   0,
 		},

@@ -1,6 +1,9 @@
 package api
 
-import "time"
+import (
+	"slices"
+	"time"
+)
 
 // QueryRequest is a query to this site and the sites below it.
 type QueryRequest struct {
@@ -97,10 +100,29 @@ type SiteAnswer struct {
 
 	TimedOut bool `json:"timed_out,omitempty" doc:"the deadline ended its search"`
 
+	Gaps []StoreGap `json:"gaps,omitempty" doc:"it is partial only because it has lost events of these periods; up to 8"`
+
 	// FromCopy is set if this site's alerts were searched in the answering site's copy of them. CopyRows is the part of
 	// Rows that came from the copy.
 	FromCopy bool   `json:"from_copy,omitempty" doc:"the answering site's copy of its alerts stood in: it is offline or late, or lost them in a restore"`
 	CopyRows uint64 `json:"copy_rows,omitempty" doc:"those of rows that came from the copy"`
+}
+
+// HasSearchedAllItHolds reports whether asking the site again would find no more.
+func (s SiteAnswer) HasSearchedAllItHolds() bool { return s.Status == "answered" || len(s.Gaps) > 0 }
+
+// HasSearchedAllHeld reports whether the result lacks nothing but what the sites have lost.
+func (r *QueryResult) HasSearchedAllHeld() bool {
+	return r.Complete || len(r.Sites) > 0 &&
+		!slices.ContainsFunc(r.Sites, func(s SiteAnswer) bool { return !s.HasSearchedAllItHolds() })
+}
+
+// StoreGap is a period of which a site has dropped or lost events.
+type StoreGap struct {
+	Store  string    `json:"store" doc:"events or logs"`
+	From   time.Time `json:"from"`
+	Until  time.Time `json:"until"`
+	Events uint64    `json:"events,omitempty" doc:"of the whole period; absent if the number is not known"`
 }
 
 // Normalize fills in the defaults of a query and rejects invalid values.

@@ -90,7 +90,7 @@ func (h *holdings) ask(ctx context.Context, r api.QueryRequest) {
 	for _, site := range found.Sites {
 		hasEvents[site.Site] = site.Rows > 0
 		switch {
-		case site.Status == "answered" && !isCut:
+		case site.HasSearchedAllItHolds() && !isCut: // the search for the values names the gaps
 			extents[identity.Site(site.Site)] = inFull
 		case site.Status == "answered" || site.Status == "partial":
 			extents[identity.Site(site.Site)] = inPart

@@ -126,7 +126,7 @@ func (s *schedule) owesSearch(code identity.Site) bool {
 	if site == nil || site.answer != nil && site.answer.Extent == refused {
 		return false
 	}
-	return site.answer == nil || site.answer.Extent != inFull || s.retries[code] != nil
+	return !site.answer.isFinal() || s.retries[code] != nil
 }
 
 func (f *follower) pass(ctx context.Context) error {
@@ -243,7 +243,7 @@ func (f *follower) searchAgain(ctx context.Context, s *schedule, sites []api.Top
 		s.pastAt, s.recentAt = now, now
 		results = f.searchPast(ctx, r, r.newRequest("subtree", treeDeadline), sites)
 		for _, found := range results {
-			if found.Answer.Extent != inFull {
+			if !found.Answer.isFinal() {
 				missed = append(missed, found.Site)
 			}
 		}
@@ -261,7 +261,7 @@ func (f *follower) searchAgain(ctx context.Context, s *schedule, sites []api.Top
 func (f *follower) retrySite(ctx context.Context, s *schedule, site api.TopologySite) error {
 	code := identity.Site(site.Site)
 	known := s.record.findSite(code).answer
-	if known == nil || known.Extent != inFull {
+	if !known.isFinal() {
 		s.addRetry(code)
 	}
 	next := s.retries[code]
@@ -278,7 +278,7 @@ func (f *follower) retrySite(ctx context.Context, s *schedule, site api.Topology
 	}
 	results := f.searchPast(ctx, s.record, s.record.newRequest(site.Site+"!", siteDeadline), []api.TopologySite{site})
 	switch {
-	case len(results) == 0 || results[0].Answer.Extent != inFull:
+	case len(results) == 0 || !results[0].Answer.isFinal():
 		next.dueAt = time.Now().Add(next.backoff.Next())
 	case next.hasAnswered:
 		delete(s.retries, code)

@@ -94,16 +94,52 @@ type answer struct {
 	Extent  extent     `json:"extent"`
 	Traffic []DayRange `json:"traffic,omitempty"`
 	Logs    []DayRange `json:"logs,omitempty"`
+	// Omissions is set if they are the only reason for which the extent is inPart.
+	Omissions []prevalence.Omission `json:"omissions,omitempty"`
 }
 
-// replaces reports whether an answer says more than a known one, which may be nil. A site that has answered in full
-// stays searched when it goes offline.
-func (a *answer) replaces(known *answer) bool {
-	if known == nil || a.Extent != known.Extent {
-		return known == nil || a.Extent.rank() > known.Extent.rank()
+// isFinal reports whether the site has searched all that it holds. The answer may be nil.
+func (a *answer) isFinal() bool { return a != nil && (a.Extent == inFull || len(a.Omissions) > 0) }
+
+func (a *answer) rank() int {
+	if a.isFinal() {
+		return inFull.rank()
 	}
-	return !slices.Equal(joinDays(known.Traffic, a.Traffic), known.Traffic) ||
-		!slices.Equal(joinDays(known.Logs, a.Logs), known.Logs)
+	return a.Extent.rank()
+}
+
+// setOmissions sets the extent of a final answer.
+func (a *answer) setOmissions(omissions []prevalence.Omission) {
+	a.Omissions = omissions
+	a.Extent = inFull
+	if len(omissions) > 0 {
+		a.Extent = inPart
+	}
+}
+
+// follow returns what is known after this answer, given an earlier one that may be nil. A site that has answered in full
+// stays searched when it goes offline, and so does a day after its events have expired.
+func (a *answer) follow(known *answer) *answer {
+	switch {
+	case known == nil || a.rank() > known.rank():
+		return a
+	case a.rank() < known.rank():
+		return known
+	}
+	next := *a
+	next.Traffic = joinDays(known.Traffic, a.Traffic)
+	next.Logs = joinDays(known.Logs, a.Logs)
+	if a.isFinal() {
+		next.setOmissions(a.followOmissions(known.Omissions))
+	}
+	return &next
+}
+
+// replaces reports whether an answer says more than a known one, which may be nil.
+func (a *answer) replaces(known *answer) bool {
+	next := a.follow(known)
+	return known == nil || next.Extent != known.Extent || !slices.Equal(next.Traffic, known.Traffic) ||
+		!slices.Equal(next.Logs, known.Logs) || !slices.EqualFunc(next.Omissions, known.Omissions, isSameOmission)
 }
 
 // signedReply describes a file of the record.
@@ -188,16 +224,7 @@ func (r *record) applyResult(found *result) {
 		return
 	}
 	r.searchedFor = timeutil.Later(r.searchedFor, found.Decision)
-	known, latest := site.answer, *found.Answer
-	if known != nil && known.Extent.rank() > latest.Extent.rank() {
-		return
-	}
-	// A day that was searched stays searched after its events have expired.
-	if known != nil && known.Extent == latest.Extent {
-		latest.Traffic = joinDays(known.Traffic, latest.Traffic)
-		latest.Logs = joinDays(known.Logs, latest.Logs)
-	}
-	site.answer = &latest
+	site.answer = found.Answer.follow(site.answer)
 }
 
 func (r *record) findSite(code identity.Site) *siteRecord {

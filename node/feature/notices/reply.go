@@ -274,7 +274,11 @@ func (w *replyWriter) writeFindings() {
 		if len(s.Logs) > 0 {
 			held = append(held, "日志 "+FormatDays(s.Logs, "至", "、"))
 		}
-		table.Rows = append(table.Rows, []string{s.Name, cmp.Or(strings.Join(held, "；"), "—"), s.DescribeState().ZH})
+		outcome := []string{s.DescribeState().ZH}
+		for _, omission := range s.Omissions {
+			outcome = append(outcome, DescribeOmission(omission).ZH)
+		}
+		table.Rows = append(table.Rows, []string{s.Name, cmp.Or(strings.Join(held, "；"), "—"), strings.Join(outcome, "；")})
 	}
 	w.addTable(table)
 	w.writeHits()

@@ -67,14 +67,20 @@ func (svc *Service) searchPast(ctx context.Context, r *record, request prevalenc
 	for i := range results {
 		at := &results[i]
 		at.Hits, at.IsLowerBound = found[at.Site].Sightings, found[at.Site].IsLowerBound
-		if at.Answer.Extent == inFull && !found[at.Site].IsComplete {
+		if at.Answer.Extent != inFull {
+			continue
+		}
+		if found[at.Site].IsFinal {
+			at.Answer.setOmissions(found[at.Site].Omissions)
+		} else {
 			at.Answer.Extent = inPart
 		}
 	}
 	return results
 }
 
-// searchRecent looks for new hits in the whole tree. It also returns the sites that have not answered in full.
+// searchRecent looks for new hits in the whole tree. It also returns the sites that have not answered in full, or
+// that have a new gap.
 func (svc *Service) searchRecent(ctx context.Context, r *record, sites []api.TopologySite) (results []result, missed []identity.Site) {
 	request := r.newRequest("subtree", treeDeadline)
 	if since := time.Now().Add(-recentWindow); since.After(request.Since) {
@@ -84,7 +90,7 @@ func (svc *Service) searchRecent(ctx context.Context, r *record, sites []api.Top
 	for _, site := range slices.Sorted(maps.Keys(found)) {
 		at := found[site]
 		results = append(results, result{Decision: r.decision.At, Site: site, Hits: at.Sightings, IsLowerBound: at.IsLowerBound})
-		if !at.IsComplete {
+		if !at.IsFinal || r.findSite(site).answer.lacksAny(at.Omissions) {
 			missed = append(missed, site)
 		}
 	}

@@ -77,6 +77,7 @@ type Site struct {
 	Traffic      []DayRange            `json:"traffic,omitempty" doc:"the days of which it holds traffic"`
 	Logs         []DayRange            `json:"logs,omitempty"`
 	Days         int                   `json:"days" doc:"of which it holds traffic or logs"`
+	Omissions    []prevalence.Omission `json:"omissions,omitempty" doc:"what it cannot search, however often it is asked"`
 	Hosts        int                   `json:"hosts"`
 	IsLowerBound bool                  `json:"lower_bound,omitempty" doc:"it has more hits than are listed"`
 	Hits         []prevalence.Sighting `json:"hits,omitempty"`
@@ -293,6 +294,7 @@ func (r *record) describeSite(code identity.Site) Site {
 	a := cmp.Or(known.answer, &answer{Extent: notAnswered})
 	site := Site{Site: code, Hits: r.listHits(code), IsWhole: a.Extent == inFull, Traffic: a.Traffic, Logs: a.Logs}
 	site.Days = len(listDays(a.Traffic, a.Logs))
+	site.Omissions = a.Omissions
 	site.Hosts = len(groupByHost(code, site.Hits))
 	site.IsLowerBound = known.isLowerBound && site.Hosts > 0
 	switch {

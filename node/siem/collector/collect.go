@@ -44,6 +44,7 @@ type Config struct {
 	Address      func(e *event.Event)        // enriches an event with information about its IP addresses; may be nil
 	AddContext   func(e *event.Event)        // adds an event's parent process, origin and session; may be nil
 	OnSilence    func(s Silence)             // called once when a sender has stopped sending
+	OnLoss       func(lines uint64)          // called for lines that the kernel has dropped; may be nil
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
 	// directory for the read positions, which record how far each input has read
 	Dir       string

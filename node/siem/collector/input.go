@@ -195,6 +195,8 @@ func (in *input) Sender(name string, addr netip.Addr) *logs.Sender {
 			Kind:  in.Kind,
 			Name:  name,
 			Addr:  addr,
+
+			OnLoss: in.collector.cfg.OnLoss,
 			// Unit is the organization that the sender belongs to. Pack names the mapping pack that parses its lines.
 			Unit:     in.Unit,
 			Pack:     in.Pack,

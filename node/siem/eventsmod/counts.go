@@ -6,7 +6,9 @@ import (
 	"errors"
 	"fmt"
 	"path/filepath"
+	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"fengsui/analyze/alert"
@@ -26,6 +28,8 @@ const (
 	recountInterval      = 24 * time.Hour
 	countRetryDelay      = 5 * time.Minute
 	droppedCheckInterval = time.Minute // how often the storage engines' warnings about dropped events are checked
+	doubtCheckInterval   = time.Second / 2
+	doubtRetryDelay      = 10 * time.Second
 )
 
 // classCounts tracks the event counts of one storage. The event store has one storage for each class of events
@@ -39,6 +43,10 @@ type classCounts struct {
 	counter     counts.Counter
 	dropped     uint64    // events dropped according to the engine's warnings, as last reported
 	lastAttempt time.Time // time of the last attempt to count
+	// spareDir has a copy of the record, which outlasts the loss of the whole storage. It may be empty.
+	spareDir string
+	// doubts counts the times that the storage was found damaged since all its events were last counted.
+	doubts atomic.Int64
 
 	mu        sync.Mutex // guards the fields below, which the health check reads
 	record    counts.Record
@@ -52,23 +60,56 @@ func (m *Module) openCounts() {
 	if m.Store == nil || m.Config.Store.IsExternal() {
 		return
 	}
+	m.recountRequests = make(chan struct{}, 1)
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
 		c := &classCounts{class: class, name: storeClasses()[class]}
 		c.dir = filepath.Join(m.Config.Data, format.StoreDir, c.name)
+		c.spareDir = filepath.Join(m.Config.Data, format.GapsDir, c.name)
 		c.counter = embeddedCounter(c.dir)
-		var err error
-		c.record, err = counts.Load(c.dir)
-		if err != nil {
-			m.Log.Error("the counts of stored events are damaged and begin anew", "error", err)
-		}
-		// If there is no record yet, or it belongs to another node, begin a new one at the current point in the
-		// journal.
-		if node := m.Site.String() + "/" + m.Config.Node; c.record.Node != node {
-			c.record = counts.Record{Node: node, Mark: m.currentMark(class)}
-		}
+		c.record = m.loadRecord(c)
 		c.record.Retention = m.Store.Retention(class)
 		m.eventCounts = append(m.eventCounts, c)
 	}
+}
+
+// loadRecord begins a new record at the current point in the journal if there is none of this node.
+func (m *Module) loadRecord(c *classCounts) counts.Record {
+	node := m.Site.String() + "/" + m.Config.Node
+	for _, dir := range []string{c.dir, c.spareDir} {
+		record, err := counts.Load(dir)
+		if err != nil {
+			m.Log.Error("a record of the counts of stored events is damaged", "error", err)
+		}
+		if record.Node == node {
+			return record
+		}
+	}
+	record := counts.Record{Node: node, Mark: m.currentMark(c.class)}
+	_ = record.Save(c.spareDir) // the first count saves it again, and reports a failure
+	return record
+}
+
+// requestRecount has all events of a storage counted at once. Searches are partial until then.
+func (m *Module) requestRecount(c *classCounts) {
+	c.doubts.Add(1)
+	select {
+	case m.recountRequests <- struct{}{}:
+	default:
+	}
+}
+
+// awaitCount waits until a count may be due, and reports whether ctx is still alive.
+func (m *Module) awaitCount(ctx context.Context) bool {
+	delay := droppedCheckInterval
+	if slices.ContainsFunc(m.eventCounts, func(c *classCounts) bool { return c.doubts.Load() > 0 }) {
+		delay = doubtCheckInterval
+	}
+	select {
+	case <-ctx.Done():
+	case <-m.recountRequests:
+	case <-time.After(delay):
+	}
+	return ctx.Err() == nil
 }
 
 // embeddedCounter counts events in the embedded storage in this directory.
@@ -97,6 +138,9 @@ func (m *Module) watchStore(ctx context.Context) error {
 	ctx, tasks := task.WithContext(ctx)
 	defer tasks.Close()
 	tasks.Go(func() { m.watchCounts(ctx, m.Store.States, m.currentMark) })
+	if m.sharedGaps != nil {
+		tasks.Go(func() { m.shareGaps(ctx) })
+	}
 	// refill resends the events that storage nodes have lost. It is nil if the site has no storage nodes.
 	if m.refill != nil {
 		tasks.Go(func() { m.refill.Run(ctx) })
@@ -108,7 +152,7 @@ func (m *Module) watchStore(ctx context.Context) error {
 func (m *Module) watchCounts(
 	ctx context.Context, storageStates func() []victorialogs.State, markOf func(event.Class) counts.Mark,
 ) {
-	for len(m.eventCounts) > 0 && task.Sleep(ctx, droppedCheckInterval) {
+	for len(m.eventCounts) > 0 && m.awaitCount(ctx) {
 		states := storageStates()
 		for _, c := range m.eventCounts {
 			if n := states[c.class].Dropped; n > c.dropped {
@@ -121,6 +165,10 @@ func (m *Module) watchCounts(
 			// The storage of alerts is not counted, because alerts come from the ledger, which keeps them, and not
 			// through the journal.
 			if c.class == event.ClassAlert || !c.isDue(m.Clock.Now()) || !states[c.class].Up {
+				continue
+			}
+			// Logs that are coming back from their copies are not lost.
+			if c.class == event.ClassLog && c.doubts.Load() > 0 && m.MissingLogs() != "" {
 				continue
 			}
 			missing, err := c.updateRecord(ctx, markOf(c.class))
@@ -140,6 +188,9 @@ func (m *Module) watchCounts(
 // isDue reports whether a count is due. It uses the time in the saved record, so that counts also happen on a node that
 // restarts often.
 func (c *classCounts) isDue(now time.Time) bool {
+	if c.doubts.Load() > 0 {
+		return c.countErr == nil || hasElapsed(c.lastAttempt, now, doubtRetryDelay)
+	}
 	if c.countErr != nil {
 		return hasElapsed(c.lastAttempt, now, countRetryDelay)
 	}
@@ -154,6 +205,7 @@ func hasElapsed(since, now time.Time, d time.Duration) bool { return now.Sub(sin
 // returns how many more events are missing than before. A gap is a day for which the storage has fewer events than it
 // acknowledged.
 func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing uint64, err error) {
+	doubts := c.doubts.Load()
 	before, r := c.record, c.record
 	if err := r.Advance(ctx, c.counter, to); err != nil { // gives r its own map, so before is unchanged
 		return 0, err
@@ -161,7 +213,7 @@ func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing
 	gaps, _ := r.Gaps(c.dir, to.At) // the health check reports the error
 	// Count all days again if events seem to be missing, if the daily recount is due, or if the engine has dropped
 	// events since the last one.
-	if len(gaps) > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
+	if len(gaps) > 0 || doubts > 0 || hasElapsed(r.Recounted, to.At, recountInterval) || c.droppedAt.After(r.Recounted) {
 		err = r.Recount(ctx, c.counter, to.At)
 		gaps, _ = r.Gaps(c.dir, to.At)
 	}
@@ -183,6 +235,12 @@ func (c *classCounts) updateRecord(ctx context.Context, to counts.Mark) (missing
 	c.mu.Lock()
 	c.record = r
 	c.mu.Unlock()
+	if err == nil {
+		c.doubts.Add(-doubts)
+	}
+	if c.spareDir != "" {
+		err = errors.Join(err, r.Save(c.spareDir))
+	}
 	return missing, errors.Join(err, r.Save(c.dir))
 }
 
@@ -252,6 +310,10 @@ func verifyCounts(
 			return nil
 		}
 		countSource := "as last counted by the node, which is stopped"
+		// A node that has moved to an external store runs no engine for the events that it stored before.
+		if storeSettings(dataDir).IsExternal() {
+			countSource = "as last counted by the node"
+		}
 		// s.engine is nil unless the node is running, so the assertion succeeds only for a running node.
 		if engine, running := s.engine.(counts.Counter); running {
 			if err := r.Recount(ctx, engine, time.Now()); err != nil {

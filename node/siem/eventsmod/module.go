@@ -3,9 +3,12 @@
 package eventsmod
 
 import (
+	"context"
 	"slices"
 	"time"
 
+	"fengsui/cascade/query"
+	"fengsui/federation/task"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
@@ -14,9 +17,11 @@ import (
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/sitehealth"
 	"fengsui/node/storage/eventstore"
+	"fengsui/node/storage/eventstore/gaps"
 	"fengsui/node/storage/eventstore/refill"
 	"fengsui/node/storage/eventstore/wal"
 	"fengsui/node/storage/logcopy"
+	"fengsui/node/storage/lwwstore"
 	"fengsui/node/storage/victorialogs"
 )
 
@@ -38,7 +43,12 @@ type Module struct {
 	nodes  *victorialogs.Replicated // the store's remote storage nodes; nil if there are none
 	refill *refill.Service          // resends events that storage nodes have lost; nil without them
 
-	eventCounts []*classCounts
+	eventCounts     []*classCounts
+	recountRequests chan struct{}
+
+	dropped    *gaps.Log
+	dropTally  dropTally
+	sharedGaps *lwwstore.Collection[[]query.Gap] // by node; nil unless the nodes share their store
 }
 
 // New returns the module, not yet open.
@@ -53,11 +63,14 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	if err := m.openGaps(); err != nil {
+		return err
+	}
 	err := m.openEvents()
 	// Register the journal even if openEvents has failed to open the store, so that the journal gets closed.
 	if m.Journal != nil {
 		m.Lifecycle.Add(lifecycle.Service{
-			Name: "events", Order: 120, Budget: 3 * time.Second, Run: m.Journal.Run, Close: m.Journal.Close,
+			Name: "events", Order: 120, Budget: 3 * time.Second, Run: m.runJournal, Close: m.closeJournal,
 			Why: "what was observed is on disk before the node ends",
 		})
 	}
@@ -71,7 +84,7 @@ func (m *Module) open(h *module.Host) error {
 	if m.Config.Store.URL != "" {
 		m.Health.AddProblems(sitehealth.Retention, m.checkRetention)
 	}
-	m.Limits.WatchFixed(m.listDroppedEvents)
+	m.Health.AddProblems(sitehealth.Dropped, m.dropTally.check)
 	// These services stop from last to first. The pump stops first, so that the store gets no new events while it
 	// writes those it has accepted. Stopping the index loses nothing, because the ledger keeps all alerts. Content that
 	// has not been signed yet is signed later.
@@ -108,6 +121,20 @@ func (m *Module) open(h *module.Host) error {
 		return m.openCopies()
 	}
 	return nil
+}
+
+func (m *Module) runJournal(ctx context.Context) error {
+	ctx, tasks := task.WithContext(ctx)
+	defer tasks.Close()
+	tasks.Go(func() { m.dropped.Run(ctx, m.Log) })
+	return m.Journal.Run(ctx)
+}
+
+func (m *Module) closeJournal() error {
+	if err := m.dropped.Close(); err != nil {
+		m.Log.Error("searches will not name the events that were dropped last", "error", err)
+	}
+	return m.Journal.Close()
 }
 
 func commands() []command.Command {

@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"fengsui/capture/event"
@@ -38,6 +39,28 @@ func (m *Module) repairStore(ctx context.Context, dir, lastEngineOutput string) 
 	if m.copies != nil && m.logsLost(dir) {
 		m.copies.StoreLost()
 	}
+	for _, class := range searchedClasses() {
+		if c := m.findCounts(class); c != nil && c.dir == dir && (len(repairs) > 0 || m.isRecordDoubtful(c)) {
+			m.requestRecount(c)
+		}
+	}
+}
+
+// isRecordDoubtful reports whether a storage has lost the directory of a day, or may have got lost events back by a
+// restore.
+func (m *Module) isRecordDoubtful(c *classCounts) bool {
+	stored, _ := maintenance.Days(c.dir) // days that cannot be listed are as good as lost
+	record := m.readCounts(c.class)
+	if _, acknowledged := m.Pump.Settled(c.class); len(stored) == 0 && acknowledged > record.Mark.Stored {
+		return true
+	}
+	for day, counted := range record.Days {
+		isGone := counted.Found > 0 && !slices.Contains(stored, day)
+		if (isGone || counted.Found < counted.Acknowledged) && !record.Expired(day, m.Clock.Now()) {
+			return true
+		}
+	}
+	return false
 }
 
 // logsLost reports whether a storage that may have copies must be refilled. Only the storages of logs and alerts have

@@ -13,7 +13,6 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
-	"fengsui/node/infra/limits"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/alertindex"
@@ -35,6 +34,9 @@ func (m *Module) openEvents() (err error) {
 		Sign:     m.signJournalManifest,
 		Sealer:   m.Cred.Sealer,
 		Logger:   log,
+
+		OnDrop:      m.recordDroppedBatch,
+		OnEarlyDrop: func(n uint64, since time.Time) { m.recordUnseen(event.ClassTraffic, since, n) },
 	})
 	if err != nil {
 		return err
@@ -97,6 +99,7 @@ func (m *Module) openEvents() (err error) {
 		Engine:    &victorialogs.Ordered{Store: copies[0]},
 		IsRefused: isRefusal,
 		Hold:      victorialogs.DurabilityDelay,
+		Losses:    pumpLosses{m},
 		Logger:    log,
 	}
 	if m.nodes != nil {
@@ -290,13 +293,4 @@ func (m *Module) checkRetention(context.Context) []telemetry.Problem {
 		return sitehealth.RetentionUncertain.Warning(err)
 	}
 	return nil
-}
-
-// listDroppedEvents keeps a loss in the node's health after the journal has space again.
-func (m *Module) listDroppedEvents() []limits.Fixed {
-	dropped := limits.Fixed{Name: "the journal of events"}
-	for _, count := range m.Journal.Stats().Dropped {
-		dropped.Lost += count
-	}
-	return []limits.Fixed{dropped}
 }

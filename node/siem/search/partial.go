@@ -2,6 +2,7 @@ package search
 
 import (
 	"context"
+	"errors"
 
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
@@ -21,7 +22,8 @@ func (p Partial) Search(
 	}
 	ctx, describeMissing := cluster.AllowPartial(ctx)
 	n, stats, err := p.Site.Search(ctx, q, found)
-	if describeMissing() != "" && err == nil {
+	_, hasOnlyGaps := errors.AsType[query.GapError](err)
+	if describeMissing() != "" && (err == nil || hasOnlyGaps) {
 		err = missingError(describeMissing())
 	}
 	return n, stats, err

@@ -41,6 +41,8 @@ type Site struct {
 	// MissingLogsReason returns why the copies of some logs cannot be searched. If it is nil or returns "", all logs
 	// can be searched.
 	MissingLogsReason func() string
+	// ListGaps returns the periods of which the store lacks events. It may be nil.
+	ListGaps func(event.Class) ([]query.Gap, error)
 
 	minTotalsAlerts uint64 // 0: defaultMinTotalsAlerts
 }
@@ -65,6 +67,10 @@ func (s *Site) Search(
 		matched, stats, err = s.searchAll(ctx, q, emit)
 	default:
 		matched, stats, err = s.searchStore(ctx, cmp.Or(q.GetStore(), Alerts), q, emit)
+	}
+	// Any other fault comes first, because it tells the caller to ask again.
+	if err == nil {
+		err = s.checkGaps(q)
 	}
 	var parseErr *logsql.Error
 	var mergeErr *logsql.NotMergeableError

@@ -24,8 +24,8 @@ type Events interface {
 	// Offer stores a batch, or counts its events as lost. It reports whether the batch was stored. It never blocks for
 	// lack of space.
 	Offer(b *event.Batch) bool
-	// CountDropped counts events that were lost before they could be offered.
-	CountDropped(kind string, n uint64)
+	// CountDropped counts events that were lost before they could be offered, and happened since a time.
+	CountDropped(kind string, n uint64, since time.Time)
 }
 
 // Evaluator runs detection on events that have their sequence number. It is used by one goroutine.
@@ -51,6 +51,8 @@ func (g guardedEvaluator) Batch(b *event.Batch) {
 type page struct {
 	events event.Batch
 	lost   map[string]uint64 // events dropped for lack of a page, by kind
+
+	lostSince int64 // the time of the earliest of them
 }
 
 // observer is the event sink of one worker. It copies events to a page, and its own goroutine writes full pages, so
@@ -69,6 +71,7 @@ type observer struct {
 
 	openPage  *page
 	lost      map[string]uint64
+	lostSince int64
 	freePages chan *page
 	fullPages chan *page
 	pages     atomic.Int32 // number of pages, whether open, full or free
@@ -113,6 +116,9 @@ func (o *observer) recyclePage(p *page) {
 // Event implements pipeline.Sink.
 func (o *observer) Event(e *event.Event) {
 	if o.openPage == nil && !o.acquirePage() {
+		if len(o.lost) == 0 || e.Time < o.lostSince {
+			o.lostSince = e.Time
+		}
 		o.lost[e.Kind]++
 		return
 	}
@@ -147,6 +153,7 @@ func (o *observer) acquirePage() bool {
 	}
 	// Move the counts to the page. The page's own map is empty, and takes the future counts.
 	o.openPage.lost, o.lost = o.lost, o.openPage.lost
+	o.openPage.lostSince = o.lostSince
 	// Only the observer of a file blocks, and only its events need an arrival time.
 	if o.blocking {
 		o.arrivalTime = time.Now().UnixNano()
@@ -195,7 +202,7 @@ func (o *observer) writePage(p *page) {
 	}
 	p.events.Reset()
 	for kind, n := range p.lost {
-		o.store.CountDropped(kind, n)
+		o.store.CountDropped(kind, n, time.Unix(0, p.lostSince))
 	}
 	clear(p.lost)
 }
@@ -206,5 +213,5 @@ func (o *observer) close() {
 	close(o.fullPages)
 	<-o.done
 	// Report the last losses, which no page has carried.
-	o.writePage(&page{lost: o.lost})
+	o.writePage(&page{lost: o.lost, lostSince: o.lostSince})
 }

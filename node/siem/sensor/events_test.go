@@ -30,7 +30,7 @@ func (s *shelf) Offer(b *event.Batch) bool {
 	return true
 }
 
-func (s *shelf) CountDropped(kind string, n uint64) { s.lost[kind] += n }
+func (s *shelf) CountDropped(kind string, n uint64, _ time.Time) { s.lost[kind] += n }
 
 func TestEventsOfWorkers(t *testing.T) {
 	seen := func(kind string) *event.Event {

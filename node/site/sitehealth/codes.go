@@ -21,6 +21,9 @@ const (
 	StateUnaudited    Code = "state machine.unaudited"
 )
 
+// Dropped is the check that the node has had room for all events.
+const Dropped = "dropped"
+
 // These codes concern the stores of events and evidence.
 const (
 	EventsFailed      Code = "events.failed"
@@ -28,6 +31,7 @@ const (
 	EventsLost        Code = "events.lost"
 	EventsWaiting     Code = "events.waiting"
 	EventsVolumeFull  Code = "disk.events"
+	EventsDropped     Code = Dropped + ".events"
 	EvidenceFull      Code = "evidence.full"
 	EvidenceLost      Code = "evidence.lost"
 	EvidenceDisplaced Code = "evidence.displaced"

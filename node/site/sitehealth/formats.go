@@ -19,6 +19,7 @@ var formats = map[Code]string{
 	EventsFailed:     "%v",
 	EventsUnbalanced: "the counts of %s do not add up: %+v: please report it",
 	EventsLost:       "%v",
+	EventsDropped:    "%d events were dropped since the node started, because its disk or a queue was full",
 	EventsWaiting:    "%d %s wait for the store: %s",
 	EventsVolumeFull: "the volume of the event store is %.0f %% full: give it room; nothing is deleted before its time",
 	EvidenceFull:     "evidence has no room: the packets of %d alerts were not kept; close alert groups, or raise evidence.bytes",

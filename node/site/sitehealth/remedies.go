@@ -112,6 +112,11 @@ var remedies = map[string]api.Wording{
 		ZH: "执行 fengsui node status --site 站点代码，查看出错的服务和原因；服务会自动重启",
 		EN: "see the service and its error with fengsui node status --site CODE; it restarts by itself",
 	},
+	Dropped: {
+		ZH: "清理或扩容数据盘；若磁盘未满，在该站点用 fengsui status 查看事件存储是否跟得上。这段时间的检索结果不完整",
+		EN: "free or enlarge the data volume; if it has room, see with fengsui status there whether the store keeps up. " +
+			"Searches of that time are partial",
+	},
 	"limits": {
 		ZH: "为该节点增加内存，或调高提示中的配置项；没有配置项的，删除不再需要的条目",
 		EN: "give the node more memory or raise the named key; if there is no key, delete unused items",

@@ -71,6 +71,7 @@ var titles = map[string]api.Wording{
 	Memory:             {ZH: "内存上限", EN: "memory limit"},
 	Retention:          {ZH: "事件保存期限", EN: "retention of events"},
 	Periods:            {ZH: "空间不足以达到保存期限", EN: "no room for the retention"},
+	Dropped:            {ZH: "事件被丢弃", EN: "dropped events"},
 	"limits":           {ZH: "容量上限", EN: "limits"},
 	"no_source":        {ZH: "未接入流量或日志", EN: "no source"},
 	"no_rules":         {ZH: "缺少检测规则", EN: "no rules"},

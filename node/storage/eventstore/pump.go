@@ -42,6 +42,14 @@ type Engine interface {
 	Generation(c event.Class) uint64
 }
 
+// Losses records lost events. After a restart, and with a second copy, it may be told of the same events again.
+type Losses interface {
+	// RecordMissed is told of n unreadable events that arrived since a time, and have sequence numbers below next.
+	RecordMissed(c event.Class, since time.Time, next, n uint64)
+	// RecordRefused is told of an event that the engine will never accept.
+	RecordRefused(e *event.Event)
+}
+
 // Config configures a Pump.
 type Config struct {
 	Journal   *wal.Journal
@@ -49,6 +57,9 @@ type Config struct {
 	IsRefused func(error) bool // reports whether the engine will never accept the batch; nil = all errors are retried
 	Hold      time.Duration    // 0 = DefaultHold
 	Logger    *slog.Logger
+
+	// Losses, if set, learns of the events that the journal has accepted and that will never be stored.
+	Losses Losses
 
 	// Mirror is an optional engine that holds a second copy of the events. It reads the journal at its own pace, so
 	// neither copy waits for the other. A copy that is new or too far behind skips its backlog in the journal, and is
@@ -113,14 +124,16 @@ func New(cfg Config) (*Pump, error) {
 }
 
 func (p *Pump) addFeeder(engine Engine, c event.Class, readerName string) (*feeder, error) {
+	f := &feeder{Config: p.cfg, class: c, name: classNames()[c]}
+	f.Engine = engine
 	// PinsEvents makes the journal retain events until this reader has acknowledged them.
-	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, PinsEvents: true})
+	r, err := p.cfg.Journal.Reader(wal.ReaderConfig{Name: readerName, Class: &c, PinsEvents: true, OnMissed: f.reportMissed})
 	if err != nil {
 		return nil, err
 	}
+	f.reader = r
 	// Events below InFlightLimit may have been sent to the engine before the last shutdown.
-	f := &feeder{Config: p.cfg, class: c, name: classNames()[c], reader: r, uncertainBefore: r.InFlightLimit()}
-	f.Engine = engine
+	f.uncertainBefore = r.InFlightLimit()
 	if p.cfg.Shared {
 		f.uncertainBefore = max(f.uncertainBefore, p.cfg.Journal.Next())
 	}
@@ -252,6 +265,18 @@ func (f *feeder) run(ctx context.Context) {
 	}
 }
 
+// reportMissed leaves the matter to the other copy if that has already passed the events.
+func (f *feeder) reportMissed(from wal.Position, next, n uint64) {
+	if f.Losses == nil || f.peer != nil && f.peer.reader.SettledAt().Next >= next {
+		return
+	}
+	since := time.Unix(0, from.Arrival)
+	if from.Arrival == 0 {
+		since = wal.FindEarliestArrival(from.Next)
+	}
+	f.Losses.RecordMissed(f.class, since, next, n)
+}
+
 // restart rewinds to the last settled position. The engine may or may not have the events sent after it.
 func (f *feeder) restart(generation uint64) {
 	if len(f.unsettled) > 0 {
@@ -357,11 +382,15 @@ func (f *feeder) insertOrBisect(ctx context.Context, b *event.Batch) (refused ui
 	if err == nil || !f.IsRefused(err) {
 		return 0, err
 	}
+	var e event.Event
 	if b.Len() == 1 {
 		f.Logger.Warn("the store refuses an event", "class", f.name, "error", err)
+		if f.Losses != nil {
+			b.Event(0, &e)
+			f.Losses.RecordRefused(&e)
+		}
 		return 1, nil
 	}
-	var e event.Event
 	var halves [2]event.Batch
 	for i := range b.Len() {
 		b.Event(i, &e)

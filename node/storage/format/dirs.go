@@ -9,6 +9,7 @@ const (
 	CopiesDir  = "copies"  // compressed logs of this node and of the site's other nodes
 	EventsDir  = "events"  // events on their way to the store
 	StoreDir   = "store"   // the event store
+	GapsDir    = "gaps"    // what the event store lacks
 
 	EvidenceDir   = "evidence"    // the packets behind alerts, unless evidence.dir is set
 	KeptCopiesDir = "kept-copies" // packets and files of the site's other nodes

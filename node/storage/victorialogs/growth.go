@@ -75,6 +75,13 @@ func measureGrowth(dir string, now time.Time) (size, bytesPerDay int64) {
 	return size, recentBytes / max(dayCount, 1)
 }
 
+// FindExpiry returns the day, as YYYYMMDD, before which the storage in dir has deleted all days, or "" if it has
+// deleted none.
+func FindExpiry(dir string) string {
+	day, _ := readExpiry(dir) // the counts show the days that are missing without this record
+	return day
+}
+
 // HasExpired reports whether the storage in dir has deleted a day, given as YYYYMMDD, at the end of its retention.
 func HasExpired(dir, day string) bool {
 	expiredBefore, err := readExpiry(dir)

@@ -130,7 +130,7 @@ func (p printer) formatCampaign(v CampaignView) string {
 		b.WriteString(p.Sprintf("Sites that have not been searched yet: %s\n", p.sites.format(v.Pending...)))
 	}
 	if len(v.Unsearched) > 0 {
-		b.WriteString(p.Sprintf("Sites that cannot be searched: %s\n", p.sites.format(v.Unsearched...)))
+		b.WriteString(p.Sprintf("Sites that cannot be searched in full: %s\n", p.sites.format(v.Unsearched...)))
 	}
 	b.WriteString("\n")
 	for i, h := range v.Members {

@@ -143,6 +143,9 @@ func formatSite(f *command.Flags, v *notices.View, s *notices.Site) string {
 	if len(s.Logs) > 0 {
 		b.WriteString(f.Sprintf("  logs held: %s\n", notices.FormatDays(s.Logs, "~", ", ")))
 	}
+	for _, omission := range s.Omissions {
+		b.WriteString("  " + notices.DescribeOmission(omission).In(f.Env.Lang()) + "\n")
+	}
 	for _, hit := range s.Hits {
 		arrow := "->"
 		if hit.IsInbound {

@@ -222,6 +222,9 @@ func (e *Entry) assess(sites []identity.Site, censuses map[identity.Site]Census,
 			p.Pending = append(p.Pending, site)
 		case NotSearched:
 			p.NotSearched = append(p.NotSearched, site)
+		case Lost:
+			p.Partial = append(p.Partial, site)
+			fallthrough
 		default:
 			isCounted = isCounted && !census.At.IsZero()
 		}
@@ -255,7 +258,7 @@ func (e *Entry) assess(sites []identity.Site, censuses map[identity.Site]Census,
 		p.Matches = nil
 	}
 	slices.SortFunc(p.Matches, compareMatches)
-	p.MissingSites = len(p.Pending) + len(p.NotSearched)
+	p.MissingSites = len(p.Pending) + len(p.NotSearched) + len(p.Partial)
 	if !isCounted {
 		p.TotalHosts = 0
 	}

@@ -79,7 +79,7 @@ func (svc *Service) countSite(ctx context.Context, site identity.Site, earlier C
 		answer, err := svc.cfg.Query(ctx, api.QueryRequest{
 			Expr: expr, Store: store, Scope: site.String() + "!", Since: began.Add(-lookBack), Deadline: deadline, Limit: wire.QueryRowsMax,
 		})
-		if err != nil || !answer.Complete {
+		if err != nil || !answer.HasSearchedAllHeld() {
 			census = earlier
 			break
 		}

@@ -34,9 +34,15 @@ type Sighting struct {
 // SiteSightings is the answer of one site to [FindSightings].
 type SiteSightings struct {
 	Sightings []Sighting
-	// IsComplete means that the site has answered every query in full.
-	IsComplete   bool
+	// IsFinal means that the site has searched all that it holds, for every value.
+	IsFinal      bool
 	IsLowerBound bool
+	Omissions    []Omission
+}
+
+// Omission is a period in which a search could not see everything. Its JSON is a storage format.
+type Omission struct {
+	api.StoreGap
 }
 
 // FindSightings searches the sites for the values of a notice, which are given by their indexes. Unlike the search for
@@ -53,8 +59,8 @@ func FindSightings(
 	}
 	request.Keys = slices.SortedFunc(maps.Keys(indexes), compareKeys)
 	query = reportDoubtfulSites(query, request.Scope, sites)
-	outbound := newNoticeSearch(query, request)
-	inbound := newNoticeSearch(swapEnds(query), request)
+	outbound := newSearch(query, request)
+	inbound := newSearch(swapEnds(query), request)
 	task.Each(ctx, []func(){
 		func() { outbound.runLookups(ctx, slices.Concat(lookups, listNetworkLookups())) },
 		func() { inbound.runLookups(ctx, listInboundLookups()) },
@@ -62,7 +68,16 @@ func FindSightings(
 
 	found := map[identity.Site]*SiteSightings{}
 	for _, site := range sites {
-		at := &SiteSightings{IsComplete: ctx.Err() == nil}
+		at := &SiteSightings{IsFinal: ctx.Err() == nil}
+		for _, store := range []string{logsql.Events, logsql.Logs} {
+			gaps := outbound.storeGaps[siteStore{site, store}]
+			if gaps == nil {
+				gaps = inbound.storeGaps[siteStore{site, store}]
+			}
+			for _, gap := range gaps {
+				at.Omissions = append(at.Omissions, Omission{StoreGap: gap})
+			}
+		}
 		for _, key := range request.Keys {
 			at.add(outbound, key, site, Sighting{}, indexes[key])
 			if key.Kind == fact.Address || key.Kind == network {
@@ -74,29 +89,11 @@ func FindSightings(
 	return found
 }
 
-func newNoticeSearch(query QueryFunc, request Request) *search {
-	s := &search{Request: request, query: query}
-	s.results = map[fact.Key]*Result{}
-	s.hosts = map[fact.Key]map[identity.Site]*hostSet{}
-	for _, key := range request.Keys {
-		s.results[key] = &Result{Gaps: map[identity.Site]Gap{}}
-		s.hosts[key] = map[identity.Site]*hostSet{}
-	}
-	return s
-}
-
-func (s *search) runLookups(ctx context.Context, list []lookup) {
-	task.Each(ctx, list, func(ctx context.Context, l lookup) {
-		keys := slices.DeleteFunc(slices.Clone(s.Keys), func(key fact.Key) bool { return key.Kind != l.kind })
-		s.runLookup(ctx, l, keys, s.Scope)
-	})
-}
-
 // add records what a search has found for one fact, as a copy of template for each value and host.
 func (at *SiteSightings) add(s *search, key fact.Key, site identity.Site, template Sighting, values []int) {
 	gap, wasAsked := s.results[key].Gaps[site]
-	if !wasAsked || gap != "" || s.results[key].Err != nil {
-		at.IsComplete = false
+	if !wasAsked || gap.isOpen() || s.results[key].Err != nil {
+		at.IsFinal = false
 	}
 	set := s.hosts[key][site]
 	if set == nil {
@@ -128,6 +125,7 @@ func reportDoubtfulSites(query QueryFunc, scope string, sites []identity.Site) Q
 			})
 			if isMasked && site.Rows > 0 {
 				answer.Sites[i].Status = "partial"
+				answer.Sites[i].Gaps = nil
 			}
 		}
 		for _, site := range sites {

@@ -154,8 +154,10 @@ func (svc *Service) newGapFiller() *gapFiller {
 func (g *gapFiller) pass(ctx context.Context) (time.Duration, error) {
 	missing := map[identity.Site][]*Entry{}
 	for _, e := range g.listEntries() {
-		for site := range e.Gaps {
-			missing[site] = append(missing[site], e)
+		for site, gap := range e.Gaps {
+			if gap.isOpen() {
+				missing[site] = append(missing[site], e)
+			}
 		}
 	}
 	if len(missing)+len(g.retries) == 0 {
@@ -223,7 +225,7 @@ func (svc *Service) searchSite(ctx context.Context, site identity.Site, keys []f
 		}
 		e.addNames(result)
 		e.addResult(site, result, true /* canBeAsked */)
-		hasAnswered = hasAnswered || e.Gaps[site] == ""
+		hasAnswered = hasAnswered || !e.Gaps[site].isOpen()
 	})
 	return hasAnswered, err
 }

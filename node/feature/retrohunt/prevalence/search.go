@@ -33,7 +33,11 @@ type Gap string
 const (
 	Pending     Gap = "pending"      // the site is offline or slow, or has not yet stored all its events
 	NotSearched Gap = "not_searched" // the site refuses, or cannot be asked
+	Lost        Gap = "lost"         // the site has searched all that it holds, but has lost events of the time
 )
+
+// isOpen reports whether asking the site again may find more.
+func (g Gap) isOpen() bool { return g != "" && g != Lost }
 
 // QueryFunc runs a query with the node's own rights.
 type QueryFunc func(context.Context, api.QueryRequest) (api.QueryResult, error)
@@ -71,18 +75,39 @@ type search struct {
 	mu      sync.Mutex
 	results map[fact.Key]*Result
 	hosts   map[fact.Key]map[identity.Site]*hostSet
+	// storeGaps has those of the latest answer about each store.
+	storeGaps map[siteStore][]api.StoreGap
+}
+
+type siteStore struct {
+	site  identity.Site
+	store string
+}
+
+func newSearch(query QueryFunc, request Request) *search {
+	s := &search{Request: request, query: query}
+	s.results = map[fact.Key]*Result{}
+	s.hosts = map[fact.Key]map[identity.Site]*hostSet{}
+	s.storeGaps = map[siteStore][]api.StoreGap{}
+	for _, key := range request.Keys {
+		s.results[key] = &Result{Found: map[identity.Site]SiteResult{}, Gaps: map[identity.Site]Gap{}}
+		s.hosts[key] = map[identity.Site]*hostSet{}
+	}
+	return s
+}
+
+// runLookups runs each lookup once, for all keys of its kind.
+func (s *search) runLookups(ctx context.Context, list []lookup) {
+	task.Each(ctx, list, func(ctx context.Context, l lookup) {
+		keys := slices.DeleteFunc(slices.Clone(s.Keys), func(key fact.Key) bool { return key.Kind != l.kind })
+		s.runLookup(ctx, l, keys, s.Scope)
+	})
 }
 
 // Search finds the hosts that have the facts. It uses only ordinary statistics.
 func Search(ctx context.Context, query QueryFunc, request Request) map[fact.Key]*Result {
-	s := &search{Request: request, query: query, results: map[fact.Key]*Result{}, hosts: map[fact.Key]map[identity.Site]*hostSet{}}
-	byKind := map[fact.Kind][]fact.Key{}
-	for _, key := range request.Keys {
-		s.results[key] = &Result{Found: map[identity.Site]SiteResult{}, Gaps: map[identity.Site]Gap{}}
-		s.hosts[key] = map[identity.Site]*hostSet{}
-		byKind[key.Kind] = append(byKind[key.Kind], key)
-	}
-	task.Each(ctx, lookups, func(ctx context.Context, l lookup) { s.runLookup(ctx, l, byKind[l.kind], request.Scope) })
+	s := newSearch(query, request)
+	s.runLookups(ctx, lookups)
 	for key, bySite := range s.hosts {
 		result := s.results[key]
 		names := newNaming(key, request.Addresses[key], bySite)
@@ -161,6 +186,9 @@ func (s *search) addAnswer(l lookup, keys []fact.Key, answer api.QueryResult, er
 	hasEvents := map[string]bool{}
 	for _, site := range answer.Sites {
 		hasEvents[site.Site] = site.Rows > 0
+		if len(site.Gaps) > 0 {
+			s.storeGaps[siteStore{identity.Site(site.Site), l.store}] = site.Gaps
+		}
 	}
 	for _, key := range keys {
 		s.results[key].addGaps(answer, err)
@@ -199,7 +227,9 @@ func (r *Result) addGaps(answer api.QueryResult, err error) {
 	for _, site := range answer.Sites {
 		code := identity.Site(site.Site)
 		switch {
-		case r.Gaps[code] != "":
+		case r.Gaps[code].isOpen():
+		case len(site.Gaps) > 0 || site.Status == "answered" && r.Gaps[code] == Lost:
+			r.Gaps[code] = Lost
 		case site.Status == "answered":
 			r.Gaps[code] = ""
 		case site.Status == "refused":

@@ -9,6 +9,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/testenv"
+	"fengsui/node/api"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/compromise"
 	"fengsui/node/soc/compromise/fact"
@@ -44,6 +45,22 @@ func TestAnOfflineCountyIsSearchedWhenItReturnsEvenAfterARestart(t *testing.T) {
 		tree.statuses[countyD] = "answered"
 		top.runFor(2)
 		tree.checkLeads("440106 10.0.0.1", "440304 10.0.0.1")
+	})
+}
+
+func TestACountyThatHasLostEventsIsNamedAndNotAskedAgain(t *testing.T) {
+	testenv.RunInBubble(t, func(t *testing.T) {
+		tree := newIntrudedTree(t)
+		tree.gaps = map[identity.Site][]api.StoreGap{countyB: {{Store: "events", From: time.Now().Add(-day), Until: time.Now()}}}
+		top := tree.openSite(province, false).runFor(1)
+		tree.checkLeads("440106 10.0.0.1")
+		// Only another search could find this host.
+		tree.connectHosts(countyB, 2, controlServer.Value, day)
+		top.runFor(30)
+		top.checkPrevalence(controlServer, "hosts 2/48, sites 2/6, named 2, pending [], not searched []")
+		if p, _ := top.Find(controlServer); fmt.Sprint(p.Partial, p.MissingSites) != "[440106] 1" {
+			t.Errorf("got %v searched in part and %d missing, want only 440106", p.Partial, p.MissingSites)
+		}
 	})
 }
 

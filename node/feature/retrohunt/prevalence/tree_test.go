@@ -62,6 +62,7 @@ type fakeTree struct {
 	sent     []lead.Lead
 	isFalse  map[fact.Key]bool
 	policies map[identity.Site]Policy
+	gaps     map[identity.Site][]api.StoreGap
 	maxRows  int
 	searches atomic.Int64 // queries of a whole subtree
 }
@@ -136,6 +137,9 @@ func (tree *fakeTree) query(asker identity.Site, r api.QueryRequest) (result api
 			}
 			result.Events = append(result.Events, group)
 			answer.Rows++
+		}
+		if gaps := tree.gaps[identity.Site(site.Site)]; gaps != nil {
+			answer.Status, answer.Gaps, result.Complete = "partial", gaps, false
 		}
 		result.Sites = append(result.Sites, answer)
 	}

@@ -112,7 +112,6 @@ func (m *Module) open(h *module.Host) (err error) {
 	})
 	m.registerInputMetrics()
 	m.Health.Add("inputs", m.checkInputs)
-	m.Limits.WatchFixed(m.listDroppedLogs)
 	return nil
 }
 

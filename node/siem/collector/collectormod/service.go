@@ -54,6 +54,7 @@ func (m *Module) openCollector() error {
 		Dir:          filepath.Join(m.Config.Data, positionsDir),
 		Retention:    time.Duration(m.ConfigInForce().History.Days) * 24 * time.Hour,
 		OnSilence:    m.senderSilent,
+		OnLoss:       m.events.RecordLostDatagrams,
 		AddContext:   processes.Observe,
 		NewEvaluator: m.newObservedEvaluator,
 		Logger:       m.Log.With("part", "logs"),
@@ -279,15 +280,4 @@ func (m *Module) registerInputMetrics() {
 			},
 		})
 	}
-}
-
-// listDroppedLogs reports lost lines to the node's health, also the datagrams that never reached the journal.
-func (m *Module) listDroppedLogs() []limits.Fixed {
-	dropped := limits.Fixed{Name: "the inputs of logs"}
-	for _, in := range m.svc.Status() {
-		for _, sender := range in.Senders {
-			dropped.Lost += sender.Shed
-		}
-	}
-	return []limits.Fixed{dropped}
 }

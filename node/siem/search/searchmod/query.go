@@ -38,6 +38,7 @@ func (m *Module) localSearcher() *search.Site {
 	if m.events.Pump != nil {
 		s.Backlog = m.events.Pump.StalledCount
 		s.MissingLogsReason = m.events.MissingLogs
+		s.ListGaps = m.events.ListGaps
 	}
 	// The alert index copies alerts from the ledger (the site's replicated database) into the event store. The searcher
 	// asks the index, through its Mirror field, whether that copy is complete.
@@ -121,6 +122,10 @@ func incompleteError(r *api.QueryResult) error {
 	hint := "ask again later, or defer the query"
 	if timedOut(r) {
 		hint = deadlineAdvice
+	}
+	if r.HasSearchedAllHeld() {
+		first := r.Sites[slices.IndexFunc(r.Sites, func(s api.SiteAnswer) bool { return len(s.Gaps) > 0 })]
+		hint = fmt.Sprintf("asking again finds no more, because at %s %s", first.Site, first.Reason)
 	}
 	return api.Problemf(api.CodeIncomplete, hint, "the answer is partial: %d of %d sites did not answer in full (%s)",
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))
@@ -332,10 +337,18 @@ func resultOf(answer *query.Answer, q *wire.Query) api.QueryResult {
 			FromCopy: fromCopy,
 			CopyRows: copied,
 			TimedOut: s.GetCode() == wire.CodeDeadline, // the status may be "partial" or "late"
+			Gaps:     listGaps(s),
 		})
 	}
 	addNotes(&out, answerNotes(answer, q)...)
 	return out
+}
+
+func listGaps(s *wire.SiteAnswer) (gaps []api.StoreGap) {
+	for _, g := range query.ListGaps(s) {
+		gaps = append(gaps, api.StoreGap(g))
+	}
+	return gaps
 }
 
 // accountOf returns the caller's account number, or 0 for the command line.

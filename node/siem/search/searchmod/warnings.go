@@ -210,7 +210,7 @@ func (m *Module) countMatches(
 		return 0, false
 	}
 	found, err := m.runQuery(ctx, probe)
-	return found.Matched, err == nil && found.Complete
+	return found.Matched, err == nil && found.HasSearchedAllHeld()
 }
 
 // limitProbe makes a search of only this site's events or logs stop at the first match. All records are simply counted:

@@ -145,7 +145,7 @@ func (g *graph) describe(found *group) Campaign {
 	}
 	c.Facts, c.OmittedFacts = g.collectFacts(found.members)
 	c.Pending = g.collectSites(c.Facts, func(p *fact.Prevalence) []identity.Site { return p.Pending })
-	c.Unsearched = g.collectSites(c.Facts, func(p *fact.Prevalence) []identity.Site { return p.NotSearched })
+	c.Unsearched = g.collectSites(c.Facts, func(p *fact.Prevalence) []identity.Site { return slices.Concat(p.NotSearched, p.Partial) })
 	c.IsLowerBound = slices.ContainsFunc(c.Facts, func(f SharedFact) bool {
 		return f.Rarity == Rare && g.facts[f.Key].prevalence.IsLowerBound
 	})

@@ -69,6 +69,36 @@ type Record struct {
 	ExpiredBefore string `json:"expired_before,omitempty"`
 	// LostEarlier counts the events that were missing from days which have since expired.
 	LostEarlier uint64 `json:"lost_earlier,omitempty"`
+	// UncountedSince has the keys of Days to which events were attributed that were lost before their first count. The
+	// value is the time of the count before.
+	UncountedSince map[string]time.Time `json:"uncounted_since,omitempty"`
+}
+
+// Loss is a period that lacks events.
+type Loss struct {
+	From, Until time.Time
+	Events      uint64
+}
+
+// ListLosses returns the periods that lack events and have not expired, whether or not the loss was accepted.
+func (r *Record) ListLosses(now time.Time) (losses []Loss) {
+	layout, length := dayLayout, day
+	if r.Hourly {
+		layout, length = hourLayout, time.Hour
+	}
+	for key, d := range r.Days {
+		if d.Found >= d.Acknowledged || r.Expired(key, now) {
+			continue
+		}
+		start, _ := time.Parse(layout, key) // a damaged key gives a period without a beginning
+		loss := Loss{From: start, Until: start.Add(length), Events: d.Acknowledged - d.Found}
+		// An event is counted only once the store has held it for a while.
+		if since, ok := r.UncountedSince[key]; ok && since.Add(-time.Minute).Before(start) {
+			loss.From = since.Add(-time.Minute)
+		}
+		losses = append(losses, loss)
+	}
+	return losses
 }
 
 // Lost returns how many acknowledged events have gone missing since the record began, whether or not the loss was
@@ -106,9 +136,11 @@ func (r *Record) Save(dir string) error { return writeJSON(filepath.Join(dir, re
 // the expired days. On error the record is unchanged.
 func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	from, days := r.Mark, maps.Clone(r.Days)
-	if to.Next < from.Next || to.Stored < from.Stored { // a new journal has restarted the numbering, so start over
+	if to.Next < from.Next { // a new journal has restarted the numbering, so start over
 		from, days = to, nil
 	}
+	// A new journal has restarted only its total. The days still hold, and so do their losses.
+	from.Stored = min(from.Stored, to.Stored)
 	// This is the first count. Events from before the record began, such as those of an earlier release, are taken as
 	// the baseline.
 	if days == nil {
@@ -121,6 +153,12 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 	if err != nil {
 		return err
 	}
+	uncountedSince := map[string]time.Time{}
+	for dayKey, since := range r.UncountedSince {
+		if _, isKept := days[dayKey]; isKept {
+			uncountedSince[dayKey] = since
+		}
+	}
 	// An event with an old timestamp may expire one day after it was stored. If the range spans a day or more, missing
 	// events may therefore simply have expired, and are not counted as lost.
 	if want := to.Stored - from.Stored; found < want && to.At.Sub(from.At) < day {
@@ -132,9 +170,13 @@ func (r *Record) Advance(ctx context.Context, c Counter, to Mark) error {
 		d := days[current]
 		d.Acknowledged += want - found
 		days[current] = d
+		if _, isKnown := uncountedSince[current]; !isKnown {
+			uncountedSince[current] = from.At
+		}
 	}
 	r.Mark = to
 	r.Days = days
+	r.UncountedSince = uncountedSince
 	for dayKey, d := range r.Days {
 		if r.Expired(dayKey, to.At) {
 			r.LostEarlier += d.Acknowledged - d.Found

@@ -64,3 +64,21 @@ func TestLossesAreFoundAndOtherChangesAreNot(t *testing.T) {
 	check("expired", 8, 7)
 	check("a new journal", 1, 0)
 }
+
+func TestALossKeepsItsPeriod(t *testing.T) {
+	midnight := time.Date(2026, 6, 1, 0, 0, 0, 0, time.UTC)
+	r := Record{Retention: 184 * day, Mark: Mark{1, 0, midnight.Add(-time.Hour)}}
+	want := []Loss{{From: midnight.Add(-time.Hour - time.Minute), Until: midnight.Add(day), Events: 3}}
+	// The events were lost before their first count, so they may be of the day before. The second mark is of a new journal.
+	for _, mark := range []Mark{{4, 3, midnight}, {1000, 0, midnight.Add(time.Hour)}} {
+		if err := r.Advance(t.Context(), held{}, mark); err != nil {
+			t.Fatal(err)
+		}
+		if got := r.ListLosses(mark.At); !slices.Equal(got, want) {
+			t.Errorf("at %v: got %v, want %v", mark, got, want)
+		}
+	}
+	if got := r.ListLosses(midnight.Add(186 * day)); got != nil {
+		t.Errorf("got %v after the retention, want none", got)
+	}
+}

@@ -51,6 +51,11 @@ type Config struct {
 	Sign         func(text []byte) ([]byte, error) // signs the manifests of finished segments; nil = no manifests
 	Sealer       Sealer                            // encrypts batches; nil = stored in plaintext
 	Logger       *slog.Logger
+
+	// OnDrop, if set, is called with each batch that Offer drops.
+	OnDrop func(*event.Batch)
+	// OnEarlyDrop, if set, is called by CountDropped.
+	OnEarlyDrop func(n uint64, since time.Time)
 }
 
 // Journal is the queue of events on disk. It stores each batch of events as one record in a segment.
@@ -133,6 +138,9 @@ func (j *Journal) Offer(b *event.Batch) bool {
 	if err == nil {
 		return true
 	}
+	if j.cfg.OnDrop != nil {
+		j.cfg.OnDrop(b)
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	var e event.Event
@@ -143,8 +151,11 @@ func (j *Journal) Offer(b *event.Batch) bool {
 	return false
 }
 
-// CountDropped counts events that were dropped before they reached the journal.
-func (j *Journal) CountDropped(kind string, n uint64) {
+// CountDropped counts traffic events that happened since a time, and were dropped before they reached the journal.
+func (j *Journal) CountDropped(kind string, n uint64, since time.Time) {
+	if j.cfg.OnEarlyDrop != nil {
+		j.cfg.OnEarlyDrop(n, since)
+	}
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	j.countDroppedLocked(kind, n)

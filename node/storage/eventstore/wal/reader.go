@@ -1,6 +1,7 @@
 package wal
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -30,6 +31,8 @@ type Position struct {
 	// InFlightLimit is a sequence number. Unsettled events below it may already have reached the destination, so the
 	// consumer should look for them there before it sends them again.
 	InFlightLimit uint64 `json:"reached,omitempty"`
+	// Arrival is when the last selected event before this point arrived, in Unix nanoseconds, or 0 if it is not known.
+	Arrival int64 `json:"arrival,omitempty"`
 }
 
 // reserveAhead is the number of sequence numbers that MarkInFlight adds to the limit that it saves. Later calls that
@@ -43,6 +46,10 @@ type ReaderConfig struct {
 	NoTraffic  bool         // if Class is nil: only logs and alerts
 	PinsEvents bool         // unsettled events are never removed; the journal fills up instead
 	StartAtEnd bool         // without a saved position, start at the next new event instead of the oldest
+
+	// OnMissed, if set, is called when n selected events cannot be read. They lie after the position from, and before
+	// the sequence number next. After a restart or Rewind it may be called for them again.
+	OnMissed func(from Position, next, n uint64)
 }
 
 // Reader reads batches in order. The consumer settles (acknowledges) a position once the events before it are safely
@@ -180,7 +187,7 @@ func (r *Reader) Next(ctx context.Context, b *event.Batch) (Position, error) {
 			case <-changed:
 			}
 		case b.Len() > 0:
-			return r.advancePast(recordHeader, true), nil
+			return r.advancePast(recordHeader, b), nil
 		}
 	}
 }
@@ -209,7 +216,7 @@ func (r *Reader) readRecord(b *event.Batch) (h *header, changed <-chan struct{},
 		return nil, nil, nil // skip it: the record lies before the reader's position
 	}
 	if r.countSelected(record.events) == 0 {
-		r.advancePast(&record, false)
+		r.advancePast(&record, nil)
 		return nil, nil, nil
 	}
 	// A record that mixes selected and other classes is decoded into scratch space, and filtered into b below.
@@ -253,19 +260,22 @@ func (r *Reader) readEvents(file segmentFile, offset int64, h *header, b *event.
 }
 
 // advancePast moves the reader past a record. Selected events between the reader's old position and the record could
-// not be read, and are counted as missed. toConsumer is true if the record's events go to the consumer, and false if
-// the record is skipped because it has no selected events.
-func (r *Reader) advancePast(h *header, toConsumer bool) Position {
+// not be read, and are counted as missed. returned holds the record's events that go to the consumer. It is nil if the
+// record is skipped because it has no selected events.
+func (r *Reader) advancePast(h *header, returned *event.Batch) Position {
+	selectedBeforeRecord := r.countSelected(h.totalsBefore)
+	missed := selectedBeforeRecord - min(selectedBeforeRecord, r.countSelected(r.current.TotalsBefore))
+	if missed > 0 && r.cfg.OnMissed != nil {
+		r.cfg.OnMissed(r.current, h.first, missed)
+	}
 	r.j.mu.Lock()
 	defer r.j.mu.Unlock()
-	selectedBeforeRecord := r.countSelected(h.totalsBefore)
-	selectedAtPosition := r.countSelected(r.current.TotalsBefore)
-	if selectedBeforeRecord > selectedAtPosition {
-		r.current.Missed += selectedBeforeRecord - selectedAtPosition
-	}
+	r.current.Missed += missed
 	r.current.Next, r.current.TotalsBefore = h.next(), h.totalsBefore.plus(h.events)
 	switch {
-	case toConsumer:
+	case returned != nil:
+		last := returned.Head(returned.Len() - 1)
+		r.current.Arrival = cmp.Or(last.Ingest, last.Time)
 		r.returnedUpTo = r.current.Next
 	case r.settled.Next == r.returnedUpTo:
 		// The consumer has settled all that it was given. Settle the skipped record too, so that it does not pin the

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
+	"time"
 
 	"fengsui/capture/event"
 )
@@ -14,6 +15,12 @@ func (j *Journal) Next() uint64 {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	return j.nextSequence
+}
+
+// FindEarliestArrival returns a time before which no event with this or a later sequence number has arrived. Numbers
+// begin at the time of the journal's opening in microseconds, and each quick restart puts them 17 seconds ahead.
+func FindEarliestArrival(sequence uint64) time.Time {
+	return time.UnixMicro(int64(sequence)).Add(-time.Hour)
 }
 
 // Since passes the journal's current events to emit, starting with the batch that holds sequence number first. It skips

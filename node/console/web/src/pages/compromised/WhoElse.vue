@@ -25,7 +25,9 @@ const summary = computed(() => {
     .filter(Boolean)
     .join(' · ')
 })
-const othersMissing = computed(() => (p.missing_sites ?? 0) - (p.pending?.length ?? 0) - (p.not_searched?.length ?? 0))
+const othersMissing = computed(
+  () => (p.missing_sites ?? 0) - [p.pending, p.not_searched, p.partial].flatMap((sites) => sites ?? []).length,
+)
 const formatSites = (codes: string[]) => formatNames(codes.map((code) => nameOf(code)))
 </script>
 
@@ -35,6 +37,7 @@ const formatSites = (codes: string[]) => formatNames(codes.map((code) => nameOf(
       {{ summary }}
       <span v-if="p.pending">· {{ t('who_else.pending', { sites: formatSites(p.pending) }) }}</span>
       <span v-if="p.not_searched">· {{ t('who_else.not_searched', { sites: formatSites(p.not_searched) }) }}</span>
+      <span v-if="p.partial">· {{ t('who_else.partial', { sites: formatSites(p.partial) }) }}</span>
       <span v-if="othersMissing > 0">· {{ t('who_else.others_missing', { n: othersMissing }) }}</span>
     </p>
     <MatchingHosts v-if="p.matches && (!ofHost || p.hosts > 1)" :hosts="p.matches" listed />

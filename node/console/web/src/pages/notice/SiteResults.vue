@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed, reactive } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formatDays, formatTicketState, siteStates, type NoticeSite, type NoticeView } from './notice'
+import { formatDays, formatOmission, formatTicketState, siteStates, type NoticeSite, type NoticeView } from './notice'
 import { casePath } from '../../cases'
 import ContentSection from '../../parts/ContentSection.vue'
 import DataTable from '../../parts/DataTable.vue'
@@ -50,6 +50,7 @@ function describeResult({ state, hosts, days, whole, lower_bound }: NoticeSite) 
       </td>
       <td class="result">
         <p :class="tones[site.state]">{{ describeResult(site) }}</p>
+        <p v-for="text in site.omissions?.map(formatOmission)" :key="text" class="warn">{{ text }}</p>
         <p v-for="(hit, i) in listHits(site)" :key="i" class="hit">
           <RouterLink
             v-if="hit.name || hit.address"

@@ -2,6 +2,7 @@ import { client, Problem, unwrap, type Schemas } from '../../api/client'
 import { toast } from '../../toast'
 import { i18n } from '../../words'
 import { describeError } from '../../words/format'
+import { formatDateTime } from '../../words/time'
 
 export type NoticePreview = Schemas['NoticePreview']
 export type NoticeView = Schemas['NoticeView']
@@ -35,6 +36,12 @@ export function summarizeSites(sites: NoticeSite[]): string {
 
 export const formatDays = (ranges: Schemas['NoticeDayRange'][]) =>
   ranges.map(({ from, to }) => (from === to ? from : t('notice.day_range', { from, to }))).join(t('word.comma'))
+
+/** Says what a site could not search. */
+export function formatOmission({ store, from, until, events }: NonNullable<NoticeSite['omissions']>[number]): string {
+  const period = { from: formatDateTime(from), until: formatDateTime(until), n: events }
+  return t(`notice.lost.${store}${events ? '' : '_uncounted'}`, period)
+}
 
 export function formatTicketState({ outcome, done, answered, has_outcomes, sent }: Schemas['NoticeTicket']): string {
   if (outcome) return t(`notice.ticket.${outcome.replace(' ', '_')}`)

@@ -21,8 +21,8 @@ export default {
       'Not searched yet: {sites}. Their hosts are added when they answer.',
     ],
     unsearched: [
-      '无法回查：{sites}。请通知其自行排查。',
-      'Cannot be searched: {sites}. Ask them to check for themselves.',
+      '无法完整回查：{sites}。请通知其自行排查。',
+      'Cannot be searched in full: {sites}. Ask them to check for themselves.',
     ],
     incomplete: ['{n} 个站点未回查', 'sites not searched: {n}'],
     omitted: [

@@ -85,6 +85,12 @@ export default {
       no_data: ['没有记录，无法排查', 'Holds no events of these days'],
       clear: ['所存 {days} 天记录中未发现', 'Not found; days held: {days}'],
     },
+    lost: {
+      events: ['{from} 至 {until} 丢失 {n} 条流量记录，无法回查', 'Traffic events lost from {from} to {until}: {n}'],
+      logs: ['{from} 至 {until} 丢失 {n} 条日志，无法回查', 'Logs lost from {from} to {until}: {n}'],
+      events_uncounted: ['{from} 至 {until} 丢失流量记录，无法回查', 'Traffic events were lost from {from} to {until}'],
+      logs_uncounted: ['{from} 至 {until} 丢失日志，无法回查', 'Logs were lost from {from} to {until}'],
+    },
     traffic: ['所存流量：{days}', 'Traffic held: {days}'],
     logs: ['所存日志：{days}', 'Logs held: {days}'],
     day_range: ['{from} 至 {to}', '{from} to {to}'],

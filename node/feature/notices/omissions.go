@@ -1,0 +1,63 @@
+package notices
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	"fengsui/node/api"
+	"fengsui/node/feature/retrohunt/prevalence"
+	"fengsui/node/infra/beijing"
+	"fengsui/node/storage/eventstore/logsql"
+)
+
+// maxOmissions limits those of one site that have expired there, and that the record still names.
+const maxOmissions = 32
+
+func isSameOmission(a, b prevalence.Omission) bool { return DescribeOmission(a) == DescribeOmission(b) }
+
+func overlaps(a, b prevalence.Omission) bool {
+	return a.Store == b.Store && !a.From.After(b.Until) && !b.From.After(a.Until)
+}
+
+// lacksAny reports whether an answer, which may be nil, knows nothing of one of the omissions.
+func (a *answer) lacksAny(omissions []prevalence.Omission) bool {
+	return slices.ContainsFunc(omissions, func(o prevalence.Omission) bool {
+		return a == nil || !slices.ContainsFunc(a.Omissions, func(known prevalence.Omission) bool { return overlaps(known, o) })
+	})
+}
+
+// followOmissions returns the answer's omissions, and the known ones that the site no longer names because their days
+// have expired. Any other that it no longer names has been restored and searched.
+func (a *answer) followOmissions(known []prevalence.Omission) (omissions []prevalence.Omission) {
+	for _, o := range known {
+		held := a.Traffic
+		if o.Store == logsql.Logs {
+			held = a.Logs
+		}
+		hasExpired := len(held) == 0 || beijing.Format(o.Until, time.DateOnly) < held[0].From
+		if hasExpired && a.lacksAny([]prevalence.Omission{o}) && len(omissions) < maxOmissions {
+			omissions = append(omissions, o)
+		}
+	}
+	return append(omissions, a.Omissions...)
+}
+
+// DescribeOmission returns what a site could not search, in the words of the reply and of commands.
+func DescribeOmission(o prevalence.Omission) api.Wording {
+	from, until := beijing.FormatMinute(o.From, ""), beijing.FormatMinute(o.Until.Add(time.Minute-1), "")
+	what := api.Wording{ZH: "流量记录", EN: "traffic events"}
+	if o.Store == logsql.Logs {
+		what = api.Wording{ZH: "日志", EN: "logs"}
+	}
+	if o.Events == 0 {
+		return api.Wording{
+			ZH: fmt.Sprintf("%s 至 %s 丢失%s，数量不详，无法回查", from, until, what.ZH),
+			EN: fmt.Sprintf("%s lost from %s to %s: an unknown number", what.EN, from, until),
+		}
+	}
+	return api.Wording{
+		ZH: fmt.Sprintf("%s 至 %s 丢失 %d 条%s，无法回查", from, until, o.Events, what.ZH),
+		EN: fmt.Sprintf("%s lost from %s to %s: %d", what.EN, from, until, o.Events),
+	}
+}
