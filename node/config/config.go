@@ -309,7 +309,7 @@ func Default() *Config {
 			CopyWait:  5 * time.Second,
 			Seal:      []string{"credential", "person", "excerpt", "phone", "identity", "card", "email"},
 		},
-		Files:       Files{Digests: []string{"md5", "sha256", "sm3"}},
+		Files:       Files{Digests: []string{"md5", "sha1", "sha256", "sm3"}},
 		Backup:      Backup{Every: 24 * time.Hour, Parent: true, Quota: 10 << 30, Events: BackupAllEvents},
 		UpgradeKeys: []string{},
 		Folders:     defaultFolders(),

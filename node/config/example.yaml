@@ -338,7 +338,7 @@ inputs:
 # Files that are transferred in the traffic.
 files:
   # Computed over each: md5, sha1, sha256, sm3. Indicators of other digests match nothing. [] computes none.
-  digests: [md5, sha256, sm3]
+  digests: [md5, sha1, sha256, sm3]
   # How many leading bytes of a file the rules inspect. 0: 100 KiB.
   keep: 0
   # Directory for whole files that rules ask to keep (filestore). Left out: none are kept.

@@ -334,7 +334,7 @@ inputs:
 # 流量中传输的文件。
 files:
   # 对每个文件计算的摘要：md5、sha1、sha256、sm3。其他摘要类型的威胁指标不会命中。[] 表示不计算。
-  digests: [md5, sha256, sm3]
+  digests: [md5, sha1, sha256, sm3]
   # 规则检测文件开头的多少字节。0 表示 100 KiB。
   keep: 0
   # 规则要求留存（filestore）的完整文件的存放目录。省略则不留存。

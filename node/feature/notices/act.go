@@ -22,7 +22,7 @@ import (
 // ActRequest names each value, so that an approver sees what is blocked.
 type ActRequest struct {
 	Values        []string      `json:"values" maxItems:"2000" doc:"the values that are ticked, as the record shows them"`
-	Days          int           `json:"days,omitempty" minimum:"0" maximum:"180" doc:"searched before the notice was saved; default 30"`
+	Days          int           `json:"days,omitempty" minimum:"0" maximum:"180" doc:"searched before the notice was saved; absent: all that is kept"`
 	BlockDuration time.Duration `json:"block_for_ns,omitempty" minimum:"0" doc:"of the block at all sites; absent: no block"`
 	ShouldWatch   bool          `json:"watch,omitempty" doc:"enter the values as indicators at all sites"`
 }
@@ -77,8 +77,8 @@ func (r *record) draftDecision(by blockstate.Person, in ActRequest) (*decision, 
 	if err := in.Check(r.heading); err != nil {
 		return nil, err
 	}
-	days := cmp.Or(in.Days, defaultDays)
-	d := &decision{At: time.Now().UTC(), By: by, Since: r.Opened.AddDate(0, 0, -days).UTC(), ShouldWatch: in.ShouldWatch}
+	d := &decision{At: time.Now().UTC(), By: by, ShouldWatch: in.ShouldWatch}
+	d.setDays(r.Opened, cmp.Or(in.Days, allDays))
 	// Another node's clock may be ahead.
 	if r.decision != nil && !d.At.After(r.decision.At) {
 		d.At = r.decision.At.Add(time.Microsecond)
@@ -102,6 +102,9 @@ func (r *record) draftDecision(by blockstate.Person, in ActRequest) (*decision, 
 // describe returns a line for the timeline.
 func (d *decision) describe() string {
 	text := fmt.Sprintf("按通报排查 %d 项威胁指标，自 %s 起", len(d.Ticked), beijing.Format(d.Since, time.DateOnly))
+	if d.Days == allDays {
+		text = fmt.Sprintf("按通报排查 %d 项威胁指标，回查所存的全部记录", len(d.Ticked))
+	}
 	if !d.BlockUntil.IsZero() {
 		text += "；封禁至 " + beijing.FormatMinute(d.BlockUntil, "")
 	}

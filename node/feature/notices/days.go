@@ -4,9 +4,11 @@ import (
 	"context"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"fengsui/cascade/wire"
+	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api"
@@ -19,6 +21,8 @@ const (
 	daysQuery = "* | stats by (fengsui.node, _time:1d) min(_time) earliest, max(_time) latest"
 	// maxDaysWindow is within the range that a node allows for a query without a filter.
 	maxDaysWindow = 31 * day
+	// parallelWindows lets the 184 days of the usual retention be asked at once.
+	parallelWindows = 6
 )
 
 // DayRange is a run of days in Beijing time, both ends included.
@@ -56,20 +60,60 @@ func joinDays(lists ...[]DayRange) (ranges []DayRange) {
 // holdings collects the days on which one store of each site has events.
 type holdings struct {
 	query prevalence.QueryFunc
-	days  map[identity.Site][]DayRange
+
+	mu   sync.Mutex
+	days map[identity.Site][]DayRange
 	// extents has an element for each query.
 	extents []map[identity.Site]extent
 }
 
 func findHoldings(ctx context.Context, query prevalence.QueryFunc, store string, r prevalence.Request) *holdings {
 	h := &holdings{query: query, days: map[identity.Site][]DayRange{}}
-	for until := time.Now(); until.After(r.Since); until = until.Add(-maxDaysWindow) {
-		h.ask(ctx, api.QueryRequest{
-			Expr: daysQuery, Store: store, Scope: r.Scope, Deadline: r.Deadline, Limit: wire.QueryRowsMax,
-			Since: timeutil.Later(r.Since, until.Add(-maxDaysWindow)), Until: until,
-		})
+	window := api.QueryRequest{Expr: daysQuery, Store: store, Scope: r.Scope, Deadline: r.Deadline, Limit: wire.QueryRowsMax}
+	var windows []api.QueryRequest
+	now := time.Now()
+	oldest := h.findOldest(ctx, store, r, now.Add(-maxDaysWindow))
+	for window.Until = now; window.Until.After(oldest); window.Until = window.Since {
+		window.Since = timeutil.Later(r.Since, window.Until.Add(-maxDaysWindow))
+		windows = append(windows, window)
+	}
+	for some := range slices.Chunk(windows, parallelWindows) {
+		task.Each(ctx, some, h.ask)
 	}
 	return h
+}
+
+// findOldest returns a time that is not after until, and before which no site has events that the request covers.
+func (h *holdings) findOldest(ctx context.Context, store string, r prevalence.Request, until time.Time) time.Time {
+	if !r.Since.Before(until) {
+		return r.Since
+	}
+	// After an error no site has answered, and each is asked again.
+	found, _ := h.query(ctx, api.QueryRequest{
+		Expr: "*", Store: store, Scope: r.Scope, Deadline: r.Deadline, Since: r.Since, Until: until, Step: day,
+	})
+	h.extents = append(h.extents, listExtents(found.Sites, false /* isCut */))
+	for _, step := range found.Steps {
+		if step.Count > 0 {
+			until = timeutil.Earlier(until, timeutil.Later(step.At, r.Since))
+		}
+	}
+	return until
+}
+
+func listExtents(sites []api.SiteAnswer, isCut bool) map[identity.Site]extent {
+	extents := map[identity.Site]extent{}
+	for _, site := range sites {
+		switch {
+		case site.HasSearchedAllItHolds() && !isCut: // the search for the values names the gaps
+			extents[identity.Site(site.Site)] = inFull
+		case site.Status == "answered" || site.Status == "partial":
+			extents[identity.Site(site.Site)] = inPart
+		case site.Status == "refused":
+			extents[identity.Site(site.Site)] = refused
+		}
+	}
+	return extents
 }
 
 func (h *holdings) ask(ctx context.Context, r api.QueryRequest) {
@@ -85,20 +129,13 @@ func (h *holdings) ask(ctx context.Context, r api.QueryRequest) {
 		h.ask(ctx, later)
 		return
 	}
-	extents := map[identity.Site]extent{}
 	hasEvents := map[string]bool{}
 	for _, site := range found.Sites {
 		hasEvents[site.Site] = site.Rows > 0
-		switch {
-		case site.HasSearchedAllItHolds() && !isCut: // the search for the values names the gaps
-			extents[identity.Site(site.Site)] = inFull
-		case site.Status == "answered" || site.Status == "partial":
-			extents[identity.Site(site.Site)] = inPart
-		case site.Status == "refused":
-			extents[identity.Site(site.Site)] = refused
-		}
 	}
-	h.extents = append(h.extents, extents)
+	h.mu.Lock()
+	defer h.mu.Unlock()
+	h.extents = append(h.extents, listExtents(found.Sites, isCut))
 	for _, row := range found.Events {
 		code, _, _ := strings.Cut(row["fengsui.node"], "/")
 		for _, end := range []string{"earliest", "latest"} {

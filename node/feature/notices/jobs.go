@@ -77,6 +77,13 @@ func (s *starter) searchFirst(ctx context.Context, number string) error {
 	if err != nil || !r.awaitsFirstSearch() {
 		return err
 	}
+	if r.hasFormerDefault() {
+		widening := entry{Widened: r.decision.At}
+		if err := s.addEntries(ctx, program, number, cases.NoticeChange{}, widening); err != nil {
+			return err
+		}
+		r.apply(&widening)
+	}
 	sites, err := s.cfg.ListSites()
 	if err != nil {
 		return err
@@ -88,7 +95,7 @@ func (s *starter) searchFirst(ctx context.Context, number string) error {
 }
 
 func (r *record) awaitsFirstSearch() bool {
-	return len(r.listSearchedValues()) > 0 && r.searchedFor.Before(r.decision.At)
+	return len(r.listSearchedValues()) > 0 && (r.searchedFor.Before(r.decision.At) || r.hasFormerDefault())
 }
 
 // follower holds the state of the job that completes decisions, repeats searches, and asks the missing sites again.

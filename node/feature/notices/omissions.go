@@ -3,6 +3,7 @@ package notices
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/node/api"
@@ -17,7 +18,7 @@ const maxOmissions = 32
 func isSameOmission(a, b prevalence.Omission) bool { return DescribeOmission(a) == DescribeOmission(b) }
 
 func overlaps(a, b prevalence.Omission) bool {
-	return a.Store == b.Store && !a.From.After(b.Until) && !b.From.After(a.Until)
+	return a.Store == b.Store && a.Digest == b.Digest && !a.From.After(b.Until) && !b.From.After(a.Until)
 }
 
 // lacksAny reports whether an answer, which may be nil, knows nothing of one of the omissions.
@@ -43,9 +44,21 @@ func (a *answer) followOmissions(known []prevalence.Omission) (omissions []preva
 	return append(omissions, a.Omissions...)
 }
 
+// lacksDigest reports whether the site holds files for which it has not computed a kind of digest.
+func (s Site) lacksDigest(kind string) bool {
+	return slices.ContainsFunc(s.Omissions, func(o prevalence.Omission) bool { return o.Digest != "" && o.Digest == kind })
+}
+
 // DescribeOmission returns what a site could not search, in the words of the reply and of commands.
 func DescribeOmission(o prevalence.Omission) api.Wording {
 	from, until := beijing.FormatMinute(o.From, ""), beijing.FormatMinute(o.Until.Add(time.Minute-1), "")
+	if o.Digest != "" {
+		name := strings.Replace(strings.ToUpper(o.Digest), "SHA", "SHA-", 1)
+		return api.Wording{
+			ZH: fmt.Sprintf("%s 至 %s 流量中的文件未计算 %s，无法回查", from, until, name),
+			EN: fmt.Sprintf("%s cannot be searched: it was not computed for files in traffic from %s to %s", name, from, until),
+		}
+	}
 	what := api.Wording{ZH: "流量记录", EN: "traffic events"}
 	if o.Store == logsql.Logs {
 		what = api.Wording{ZH: "日志", EN: "logs"}

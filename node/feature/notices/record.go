@@ -29,6 +29,8 @@ type entry struct {
 	Outcome  *outcome           `json:"outcome,omitempty"`
 	Results  []result           `json:"results,omitempty"`
 	Reply    *signedReply       `json:"reply,omitempty"`
+	// Widened is the time of a decision of release 0.7.0, whose search now covers all that is kept.
+	Widened time.Time `json:"widened,omitzero"`
 }
 
 // Heading is what a notice says about itself.
@@ -50,6 +52,24 @@ type decision struct {
 	Since       time.Time `json:"since"`
 	BlockUntil  time.Time `json:"block_until,omitzero"`
 	ShouldWatch bool      `json:"watch,omitempty"`
+	// Days is 0 in a decision of release 0.7.0.
+	Days int `json:"days,omitempty"`
+}
+
+func (d *decision) setDays(opened time.Time, days int) {
+	d.Days = days
+	d.Since = opened.AddDate(0, 0, -days).UTC()
+}
+
+// hasFormerDefault reports whether an open notice searches only the 30 days that release 0.7.0 chose by itself.
+func (r *record) hasFormerDefault() bool {
+	return r.Closed.IsZero() && r.decision.Days == 0 && r.Opened.Sub(r.decision.Since).Round(day) == formerDefaultDays*day
+}
+
+func (r *record) forgetAnswers() {
+	for _, site := range r.sites {
+		site.answer = nil
+	}
 }
 
 // isCoveredBy reports whether a search for the earlier decision answers this one too.
@@ -197,11 +217,14 @@ func (r *record) apply(e *entry) {
 	if d := e.Decision; d != nil {
 		if r.decision == nil || !d.isCoveredBy(r.decision) {
 			r.validFrom = d.At
-			for _, site := range r.sites {
-				site.answer = nil
-			}
+			r.forgetAnswers()
 		}
 		r.decision, r.outcome = d, nil
+	}
+	if r.decision != nil && e.Widened.Equal(r.decision.At) {
+		r.decision.setDays(r.Opened, allDays)
+		r.validFrom, r.searchedFor = r.decision.At, time.Time{}
+		r.forgetAnswers()
 	}
 	if o := e.Outcome; o != nil {
 		r.orders = slices.Compact(slices.Sorted(slices.Values(slices.Concat(r.orders, o.Orders))))
@@ -218,7 +241,7 @@ func (r *record) applyResult(found *result) {
 	site := r.findSite(found.Site)
 	site.isLowerBound = site.isLowerBound || found.IsLowerBound
 	for _, hit := range found.Hits {
-		site.addHit(hit)
+		site.addHit(hit, r.namesMore(site.findHit(hit), hit))
 	}
 	if found.Answer == nil || found.Decision.Before(r.validFrom) {
 		return
@@ -244,11 +267,22 @@ func (s *siteRecord) findHit(hit prevalence.Sighting) *prevalence.Sighting {
 	return nil
 }
 
-func (s *siteRecord) addHit(hit prevalence.Sighting) {
+// namesMore reports whether a hit says better than a known one, which may be nil, what the host has met.
+func (r *record) namesMore(known *prevalence.Sighting, hit prevalence.Sighting) bool {
+	if known == nil || hit.Met == "" || hit.Met == known.Met {
+		return false
+	}
+	return known.Met == "" || hit.Value < len(r.values) && hit.Met == r.values[hit.Value].Value
+}
+
+func (s *siteRecord) addHit(hit prevalence.Sighting, namesMore bool) {
 	known := s.findHit(hit)
 	if known == nil {
 		s.hits = append(s.hits, hit)
 		return
+	}
+	if namesMore {
+		known.Met = hit.Met
 	}
 	known.First = timeutil.Earlier(known.First, hit.First)
 	known.Last = timeutil.Later(known.Last, hit.Last)

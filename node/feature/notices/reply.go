@@ -262,8 +262,12 @@ func (w *replyWriter) writeFindings() {
 			parts = append(parts, fmt.Sprintf("%d 个%s", n, kind.words))
 		}
 	}
-	w.addText("我单位按通报中的 %d 项威胁指标，回查了 %s以来的流量和日志记录。%d 个站点中，%s。各站点实际保存记录的日期见下表。",
-		w.countValues(func(v *Value) bool { return v.CanSearch }), printdoc.Date(w.Act.Since), len(w.Sites), strings.Join(parts, "，"))
+	period, days := "所存的全部", "各站点实际保存记录的日期"
+	if w.Act.Days > 0 {
+		period, days = " "+printdoc.Date(w.Act.Since)+"以来的", "各站点在此期间有记录的日期"
+	}
+	w.addText("我单位按通报中的 %d 项威胁指标，回查了%s流量和日志记录。%d 个站点中，%s。%s见下表。",
+		w.countValues(func(v *Value) bool { return v.CanSearch }), period, len(w.Sites), strings.Join(parts, "，"), days)
 	table := &printdoc.Table{Caption: "各站点排查结果", Columns: []string{"站点", "所存记录", "排查结果"}}
 	for i := range w.Sites {
 		s := &w.Sites[i]
@@ -303,7 +307,7 @@ func (w *replyWriter) writeHits() {
 	for _, s := range w.Sites {
 		for _, h := range groupByHost(s.Site, s.Hits) {
 			for _, hit := range h.hits {
-				value := w.Values[hit.Value].Value
+				value := cmp.Or(hit.Met, w.Values[hit.Value].Value)
 				if hit.IsInbound {
 					value += "（由其发起）"
 				}
@@ -446,6 +450,8 @@ func (w *replyWriter) writeValues() {
 			note = "未回查"
 		case !v.CanSearch:
 			note = "无法回查"
+		case slices.ContainsFunc(w.Sites, func(s Site) bool { return s.lacksDigest(v.Kind) }):
+			note = "部分流量未计算此类摘要，无法回查"
 		}
 		table.Rows = append(table.Rows, []string{cleanLine(v.Value, 300), note})
 	}

@@ -140,7 +140,7 @@ func (r *record) keepNews(found *result, tickets []cases.Row) bool {
 		hit.Address, hit.Name = cleanLine(hit.Address, 64), cleanLine(hit.Name, 255)
 		switch known := site.findHit(hit); {
 		case known != nil:
-			if hit.First.Before(known.First) || isRepeated(found.Site, *known, hit, tickets) {
+			if hit.First.Before(known.First) || r.namesMore(known, hit) || isRepeated(found.Site, *known, hit, tickets) {
 				hits = append(hits, hit)
 			}
 		case counts[hit.IsInbound] < maxHitsPerSite:

@@ -28,8 +28,12 @@ const (
 	maxHitsPerSite     = 200
 	maxAssetsListed    = 200 // for one vulnerability
 
-	defaultDays = 30
-	maxDays     = 180
+	// maxDays limits a search that is narrower than all that is kept.
+	maxDays = 180
+	// allDays is how far a search for all that is kept goes back. It is finite, because release 0.7.0 asks for each month.
+	allDays = 3660
+	// formerDefaultDays is what release 0.7.0 searched by default.
+	formerDefaultDays = 30
 	// DefaultBlockDuration is how long addresses are blocked unless the act says otherwise.
 	DefaultBlockDuration = 30 * day
 	// followDuration is how long after the last act an open notice is searched again.

@@ -1,6 +1,7 @@
 package notices
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -62,8 +63,8 @@ type storedEvent struct {
 	fields map[string]string
 }
 
-// testSite is a province with a real engine of cases. Its tree answers queries from logs in memory, with the real query
-// language. Its jobs run only when a test tells it to.
+// testSite is a province with a real engine of cases. Its tree answers queries from events in memory, with the real query
+// language. An event is a log unless its field "store" says otherwise. Its jobs run only when a test tells it to.
 type testSite struct {
 	*Service
 	t    *testing.T
@@ -179,11 +180,11 @@ func (s *testSite) connect(site identity.Site, age time.Duration, from, to strin
 }
 
 func (e *storedEvent) matches(r *api.QueryRequest, filter *logsql.Filter) bool {
-	if r.Store != logsql.Logs || e.at.Before(r.Since) || !r.Until.IsZero() && !e.at.Before(r.Until) {
+	if r.Store != cmp.Or(e.fields["store"], logsql.Logs) || e.at.Before(r.Since) || !r.Until.IsZero() && !e.at.Before(r.Until) {
 		return false
 	}
 	var parsed event.Event
-	parsed.Reset("test", e.at)
+	parsed.Reset(cmp.Or(e.fields["kind"], "test"), e.at)
 	for name, value := range e.fields {
 		parsed.Str(parsed.Name(name), value)
 	}
@@ -200,7 +201,10 @@ func (s *testSite) query(_ context.Context, r api.QueryRequest) (result api.Quer
 	if err := (search.Limits{Range: 31 * day}).Check(q, time.Now()); err != nil {
 		s.t.Errorf("%s: got %v, want a query that a node allows", r.Expr, err)
 	}
-	plan := must(groups.ParsePlan(encoded.Text))
+	plan := &logsql.Plan{Filter: encoded.Text}
+	if r.Step == 0 {
+		plan = must(groups.ParsePlan(encoded.Text))
+	}
 	filter := must(logsql.ParseFilter(plan.Filter, time.Now()))
 	for _, site := range slices.Sorted(maps.Keys(s.statuses)) {
 		if r.Scope != "subtree" && r.Scope != site.String()+"!" {
@@ -216,6 +220,9 @@ func (s *testSite) query(_ context.Context, r api.QueryRequest) (result api.Quer
 				group[key.Name] = e.fields[key.Name]
 			}
 			result.Events = append(result.Events, group)
+			if r.Step > 0 {
+				result.Steps = append(result.Steps, api.StepCount{At: e.at.Truncate(r.Step), Count: 1})
+			}
 			answer.Rows++
 		}
 		result.Sites = append(result.Sites, answer)

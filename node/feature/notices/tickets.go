@@ -246,7 +246,7 @@ func (r *record) draftTicket(site identity.Site, hosts []*host) cases.OpenReques
 // listValues returns the values of some hits, each once and shortened.
 func (r *record) listValues(hits []prevalence.Sighting) (values []string) {
 	for _, hit := range hits {
-		if value := cleanLine(r.values[hit.Value].Value, 80); !slices.Contains(values, value) {
+		if value := cleanLine(cmp.Or(hit.Met, r.values[hit.Value].Value), 80); !slices.Contains(values, value) {
 			values = append(values, value)
 		}
 	}

@@ -36,7 +36,7 @@ type View struct {
 type Act struct {
 	At            time.Time         `json:"at"`
 	By            blockstate.Person `json:"by"`
-	Days          int               `json:"days" doc:"searched before the notice was saved"`
+	Days          int               `json:"days" doc:"searched before the notice was saved; 0: all that is kept"`
 	Since         time.Time         `json:"since"`
 	FollowedUntil time.Time         `json:"followed_until" doc:"new hits get tickets until then, unless the notice is closed"`
 	BlockUntil    time.Time         `json:"block_until,omitzero"`
@@ -190,6 +190,9 @@ func (r *record) describeAct() *Act {
 		At: d.At, By: d.By, Since: d.Since, Days: int(r.Opened.Sub(d.Since).Round(day) / day),
 		FollowedUntil: d.At.Add(followDuration), BlockUntil: d.BlockUntil, ShouldWatch: d.ShouldWatch,
 		IsCarriedOut: r.outcome != nil, IsSearching: r.awaitsFirstSearch() && !r.IsFinalNotice(),
+	}
+	if d.Days == allDays {
+		act.Days = 0
 	}
 	if r.outcome != nil {
 		act.BlockError, act.WatchError = r.outcome.BlockError, r.outcome.WatchError

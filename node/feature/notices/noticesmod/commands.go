@@ -47,8 +47,8 @@ func handleCommand() command.Command {
 			"[--title TEXT] [--document-number TEXT] [--dry-run] [--yes] [--json]", 1, 1,
 		"search, block and watch the values of a notice (通报), and send out tickets",
 		`FILE is a text, Word, WPS, table, PDF or mail file; - is standard input. NUMBER repeats the act on a saved notice.
-It searches 30 days at all sites, and blocks for 30 days. --dry-run only shows each value in its sentence, with its tick.
-The exit code is 1 if a site is still to be searched, or a block or an indicator was refused.
+It searches all that the sites keep, and blocks for 30 days. --dry-run only shows each value in its sentence, with its tick.
+The exit code is 1 if a site is not searched in full, or a block or an indicator was refused.
 
     fengsui warning handle notice.docx --dry-run
     fengsui warning handle notice.docx --untick 203.0.113.9 --duration 90d`, func(f *command.Flags) command.Action {
@@ -168,7 +168,7 @@ func presentProgress(f *command.Flags, view notices.View, err error) error {
 
 func progressCommand() command.Command {
 	return command.ForNode("warning progress", "NUMBER [--json]", 1, 1, "show what each site has found and done about a notice",
-		`The exit code is 1 if a site is still to be searched, or a block or an indicator was refused.
+		`The exit code is 1 if a site is not searched in full, or a block or an indicator was refused.
 
     fengsui warning progress 440000-2027-0001`, func(f *command.Flags) command.Action {
 			return func(ctx context.Context, c *api.Client) error {

@@ -152,7 +152,7 @@ func formatSite(f *command.Flags, v *notices.View, s *notices.Site) string {
 			arrow = "<-"
 		}
 		host := cmp.Or(strings.TrimSpace(hit.Name+" "+hit.Address), "?")
-		line := fmt.Sprintf("%s %s %s", host, arrow, v.Values[hit.Value].Value)
+		line := fmt.Sprintf("%s %s %s", host, arrow, cmp.Or(hit.Met, v.Values[hit.Value].Value))
 		fmt.Fprintf(&b, "  %s  %s\n", beijing.FormatMinute(hit.First, "-"), command.OneLine(line))
 	}
 	if s.Block != nil {

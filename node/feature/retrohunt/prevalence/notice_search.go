@@ -5,11 +5,14 @@ import (
 	"context"
 	"fmt"
 	"maps"
+	"net"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"fengsui/analyze/intel/notice"
+	"fengsui/analyze/intel/threat"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/netrange"
@@ -21,6 +24,8 @@ import (
 // network is the kind of a notice's network, and of a part of its range.
 const network fact.Kind = "network"
 
+const maxNamedPorts = 4
+
 // Sighting says that a host has met a value of a notice. It has no host and no times if the events name no host.
 type Sighting struct {
 	Value     int       `json:"value" doc:"its index among the values of the notice"`
@@ -29,6 +34,8 @@ type Sighting struct {
 	IsInbound bool      `json:"inbound,omitempty" doc:"the connection came from the notice's address"`
 	First     time.Time `json:"first,omitzero"`
 	Last      time.Time `json:"last,omitzero"`
+
+	Met string `json:"met,omitempty" doc:"for a link or a value with a port: the value, or only its server, with the ports that were used"`
 }
 
 // SiteSightings is the answer of one site to [FindSightings].
@@ -43,6 +50,7 @@ type SiteSightings struct {
 // Omission is a period in which a search could not see everything. Its JSON is a storage format.
 type Omission struct {
 	api.StoreGap
+	Digest string `json:"digest,omitempty" doc:"no event is lost, but the files of the period lack this digest: md5, sha1, sha256 or sm3"`
 }
 
 // FindSightings searches the sites for the values of a notice, which are given by their indexes. Unlike the search for
@@ -51,24 +59,26 @@ type Omission struct {
 func FindSightings(
 	ctx context.Context, query QueryFunc, request Request, values map[int]notice.Candidate, sites []identity.Site,
 ) map[identity.Site]*SiteSightings {
-	indexes := map[fact.Key][]int{}
+	users := map[fact.Key][]indexedValue{}
 	for _, i := range slices.Sorted(maps.Keys(values)) {
 		for _, key := range listCandidateKeys(values[i]) {
-			indexes[key] = append(indexes[key], i)
+			users[key] = append(users[key], indexedValue{i, values[i]})
 		}
 	}
-	request.Keys = slices.SortedFunc(maps.Keys(indexes), compareKeys)
+	request.Keys = slices.SortedFunc(maps.Keys(users), compareKeys)
 	query = reportDoubtfulSites(query, request.Scope, sites)
 	outbound := newSearch(query, request)
 	inbound := newSearch(swapEnds(query), request)
+	var digests digestCheck
 	task.Each(ctx, []func(){
+		func() { digests = checkDigests(ctx, query, request, listDigestKinds(values)) },
 		func() { outbound.runLookups(ctx, slices.Concat(lookups, listNetworkLookups())) },
 		func() { inbound.runLookups(ctx, listInboundLookups()) },
 	}, func(_ context.Context, run func()) { run() })
 
 	found := map[identity.Site]*SiteSightings{}
 	for _, site := range sites {
-		at := &SiteSightings{IsFinal: ctx.Err() == nil}
+		at := &SiteSightings{IsFinal: ctx.Err() == nil && !digests.hasFailed && !digests.isOpen[site]}
 		for _, store := range []string{logsql.Events, logsql.Logs} {
 			gaps := outbound.storeGaps[siteStore{site, store}]
 			if gaps == nil {
@@ -78,10 +88,11 @@ func FindSightings(
 				at.Omissions = append(at.Omissions, Omission{StoreGap: gap})
 			}
 		}
+		at.Omissions = append(at.Omissions, digests.omissions[site]...)
 		for _, key := range request.Keys {
-			at.add(outbound, key, site, Sighting{}, indexes[key])
+			at.add(outbound, key, site, Sighting{}, users[key])
 			if key.Kind == fact.Address || key.Kind == network {
-				at.add(inbound, key, site, Sighting{IsInbound: true}, indexes[key])
+				at.add(inbound, key, site, Sighting{IsInbound: true}, users[key])
 			}
 		}
 		found[site] = at
@@ -90,7 +101,7 @@ func FindSightings(
 }
 
 // add records what a search has found for one fact, as a copy of template for each value and host.
-func (at *SiteSightings) add(s *search, key fact.Key, site identity.Site, template Sighting, values []int) {
+func (at *SiteSightings) add(s *search, key fact.Key, site identity.Site, template Sighting, values []indexedValue) {
 	gap, wasAsked := s.results[key].Gaps[site]
 	if !wasAsked || gap.isOpen() || s.results[key].Err != nil {
 		at.IsFinal = false
@@ -104,13 +115,48 @@ func (at *SiteSightings) add(s *search, key fact.Key, site identity.Site, templa
 		hosts = []fact.HostMatch{{}}
 	}
 	at.IsLowerBound = at.IsLowerBound || set.isLowerBound
+	contacts := set.groupContacts()
 	for _, h := range hosts {
 		template.Address, template.Name = h.Address, h.Name
 		template.First, template.Last = h.First, h.Last
-		for _, template.Value = range values {
+		for _, value := range values {
+			template.Value = value.index
+			template.Met = describeMet(value.Candidate, key, contacts[hostKey{h.Address, h.Name}])
 			at.Sightings = append(at.Sightings, template)
 		}
 	}
+}
+
+type indexedValue struct {
+	index int
+	notice.Candidate
+}
+
+// describeMet returns what a host has really met, if a value says more than the key by which the host was found.
+func describeMet(c notice.Candidate, key fact.Key, contacts []contact) string {
+	switch {
+	case c.Kind != threat.URL && c.Kind != threat.IPPort && c.Kind != threat.DomainPort:
+		return ""
+	case key.Kind == fact.URL:
+		return c.Value
+	}
+	var ports []uint16
+	for _, met := range contacts {
+		if met.port != 0 {
+			ports = append(ports, met.port)
+		}
+	}
+	var names []string
+	for _, port := range slices.Compact(slices.Sorted(slices.Values(ports))) {
+		names = append(names, strconv.Itoa(int(port)))
+		if net.JoinHostPort(key.Value, names[len(names)-1]) == c.Value {
+			return c.Value
+		}
+	}
+	if names == nil {
+		return key.Value
+	}
+	return net.JoinHostPort(key.Value, strings.Join(names[:min(len(names), maxNamedPorts)], ","))
 }
 
 // reportDoubtfulSites marks a site that an answer leaves out, or whose values are masked, as not having answered in full.

@@ -24,8 +24,9 @@ const { preview, ticked, earlier, submit } = defineProps<{
 const { t } = useI18n()
 const { run, busy, error } = useAction()
 
-const days = ref(earlier?.days ?? 30)
-const dayChoices = [...new Set([7, 30, 90, 180, days.value])].sort((a, b) => a - b)
+/** 0 searches all that is kept. */
+const days = ref(earlier?.days ?? 0)
+const dayChoices = [...new Set([0, 7, 30, 90, 180, days.value])].sort((a, b) => a - b)
 const shouldBlock = ref(!earlier || !!earlier.block_until)
 const shouldWatch = ref(!earlier || !!earlier.watch)
 const duration = ref(30 * 24 * hourNs)
@@ -59,7 +60,9 @@ const draftRequest = (): ActRequest => ({
       <label class="labelled">
         {{ t('notice.act.days') }}
         <select v-model="days" name="days">
-          <option v-for="n in dayChoices" :key="n" :value="n">{{ t('notice.act.last_days', { n }) }}</option>
+          <option v-for="n in dayChoices" :key="n" :value="n">
+            {{ n ? t('notice.act.last_days', { n }) : t('notice.all_kept') }}
+          </option>
         </select>
       </label>
       <label class="inline">

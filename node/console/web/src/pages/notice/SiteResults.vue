@@ -42,7 +42,7 @@ function describeResult({ state, hosts, days, whole, lower_bound }: NoticeSite) 
 <template>
   <ContentSection
     :title="t('notice.sites')"
-    :note="notice.act && t('notice.since', { time: formatDateTime(notice.act.since) })"
+    :note="notice.act?.days ? t('notice.since', { time: formatDateTime(notice.act.since) }) : t('notice.all_kept')"
   >
     <DataTable v-slot="{ row: site }" class="notice-sites" :columns :rows="sites" row-key="site">
       <td>
@@ -61,7 +61,7 @@ function describeResult({ state, hosts, days, whole, lower_bound }: NoticeSite) 
           </RouterLink>
           <span v-else>{{ t('notice.unknown_host') }}</span>
           <span class="note">{{ t(hit.inbound ? 'notice.inbound' : 'notice.outbound') }}</span>
-          <bdi class="mono">{{ notice.values[hit.value]?.value }}</bdi>
+          <bdi class="mono">{{ hit.met ?? notice.values[hit.value]?.value }}</bdi>
           <span v-if="hit.first" class="note">{{ formatDateTime(hit.first) }}</span>
         </p>
         <button

@@ -38,8 +38,10 @@ export const formatDays = (ranges: Schemas['NoticeDayRange'][]) =>
   ranges.map(({ from, to }) => (from === to ? from : t('notice.day_range', { from, to }))).join(t('word.comma'))
 
 /** Says what a site could not search. */
-export function formatOmission({ store, from, until, events }: NonNullable<NoticeSite['omissions']>[number]): string {
+export function formatOmission(omission: NonNullable<NoticeSite['omissions']>[number]): string {
+  const { store, from, until, events, digest } = omission
   const period = { from: formatDateTime(from), until: formatDateTime(until), n: events }
+  if (digest) return t('notice.no_digest', { ...period, digest: digest.toUpperCase().replace('SHA', 'SHA-') })
   return t(`notice.lost.${store}${events ? '' : '_uncounted'}`, period)
 }
 

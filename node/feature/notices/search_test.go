@@ -1,0 +1,96 @@
+package notices
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"fengsui/node/soc/cases"
+	"fengsui/node/storage/eventstore/logsql"
+)
+
+func TestANoticeSearchesAllThatIsKept(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		s.connect(countyA, 45*day, "10.1.1.7", controller)
+		s.connect(countyB, 400*day, "10.2.1.7", controller)
+		s.connect(countyC, 183*day, "10.3.1.7", ordinary)
+		s.connect(countyC, 0, "10.3.1.7", ordinary)
+		number := s.handle(shortNotice, ActRequest{})
+		s.checkCounties(number, "found 1 1, found 1 1, clear 0 0")
+		s.checkReply(number, "回查了所存的全部流量和日志记录", "日志 1999-07-02、2000-01-01|所存 2 天记录中未发现")
+		checkEqual(t, "days", s.view(number).Act.Days, "0")
+	})
+}
+
+func TestAnOpenNoticeOfTheLastReleaseIsSearchedAgainInFull(t *testing.T) {
+	for days, want := range map[int]string{30: "found 1 1", 7: "no_data 0 0"} {
+		runAtSite(t, func(t *testing.T, s *testSite) {
+			s.connect(countyA, 45*day, "10.1.1.7", controller)
+			saved := must(s.Save(t.Context(), officer, Source{Text: shortNotice}))
+			former := &decision{At: time.Now().UTC(), Ticked: []int{0}, Since: saved.Opened.AddDate(0, 0, -days)}
+			if err := s.addEntries(t.Context(), officer, saved.Number, cases.NoticeChange{}, entry{Decision: former}); err != nil {
+				t.Fatal(err)
+			}
+			s.runFor(5 * pollInterval)
+			s.checkCounties(saved.Number, want+", no_data 0 0, no_data 0 0")
+		})
+	}
+	runAtSite(t, func(_ *testing.T, s *testSite) {
+		s.connect(countyA, 45*day, "10.1.1.7", controller)
+		number := s.handle(shortNotice, ActRequest{Days: 30})
+		s.runFor(time.Minute)
+		s.checkCounties(number, "no_data 0 0, no_data 0 0, no_data 0 0")
+	})
+}
+
+func TestADigestThatWasNotComputedIsNotCalledAbsent(t *testing.T) {
+	sha1 := testDigest[:40]
+	runAtSite(t, func(_ *testing.T, s *testSite) {
+		download := []string{"store", logsql.Events, "kind", "fileinfo", "source.ip", "10.1.1.7", "file.hash.sha256", strings.Repeat("ab", 32)}
+		s.addEvent(countyA, 3*day, download...)
+		s.addEvent(countyA, day, append(download, "file.hash.sha1", strings.Repeat("ab", 20))...)
+		s.addEvent(countyB, day, append(download, "file.hash.sha1", strings.Repeat("ab", 20))...)
+		s.addEvent(countyC, day, append(download, "file.hash.sha1", sha1)...)
+		number := s.handle("恶意样本 SHA1："+sha1, ActRequest{})
+		s.runFor(time.Minute)
+		s.checkCounties(number, "partial 0 0, clear 0 0, found 1 1")
+		s.checkReply(number, "1999-12-29 07:59 至 1999-12-29 08:00 流量中的文件未计算 SHA-1，无法回查", sha1+"|部分流量未计算此类摘要，无法回查")
+
+		number = s.handle("恶意样本 SHA256："+testDigest, ActRequest{})
+		s.checkCounties(number, "clear 0 0, clear 0 0, clear 0 0")
+	})
+}
+
+func TestAHitNamesWhatTheHostHasMet(t *testing.T) {
+	toPort := func(port string) []string { return []string{"destination.ip", "203.0.113.7", "destination.port", port} }
+	for _, c := range []struct {
+		text, want string
+		events     [][]string
+	}{
+		{"恶意IP：203.0.113.7:8443", "203.0.113.7:22", [][]string{toPort("22")}},
+		{"恶意IP：203.0.113.7:8443", "203.0.113.7:22,443", [][]string{toPort("443"), toPort("22")}},
+		{"恶意IP：203.0.113.7:8443", "203.0.113.7:8443", [][]string{toPort("22"), toPort("8443")}},
+		{"恶意IP：203.0.113.7:8443", "203.0.113.7", [][]string{toPort("")}},
+		{"恶意域名：bad.example:8443", "bad.example", [][]string{{"dns.question.name", "bad.example"}}},
+		{"恶意链接：https://bad.example/a.exe", "bad.example", [][]string{{"tls.client.server_name", "bad.example"}}},
+		{"恶意链接：http://203.0.113.7/a.exe", "203.0.113.7:22", [][]string{toPort("22")}},
+		{
+			"恶意链接：http://203.0.113.7/a.exe", "http://203.0.113.7/a.exe",
+			[][]string{append(toPort("80"), "url.domain", "203.0.113.7", "url.path", "/a.exe")},
+		},
+	} {
+		t.Run(c.text+" "+c.want, func(t *testing.T) {
+			runAtSite(t, func(t *testing.T, s *testSite) {
+				for _, fields := range c.events {
+					s.addEvent(countyA, day, append([]string{"source.ip", "10.1.1.7"}, fields...)...)
+				}
+				number := s.handle(c.text, ActRequest{})
+				s.checkReply(number, "|10.1.1.7|"+c.want+"|")
+				r := must(s.readRecord(t.Context(), officer, number))
+				if text := r.draftTicket(countyA, groupByHost(countyA, r.listHits(countyA))).Text; !strings.Contains(text, "命中 "+c.want+"。") {
+					t.Errorf("got the ticket %s, want 命中 %s", text, c.want)
+				}
+			})
+		})
+	}
+}
