@@ -6,6 +6,7 @@
 // are read from where they are kept, so that the record shows their present state.
 //
 // A decision is stored before it is carried out. The leader completes what a node left undone, and repeats the search
-// while the record is open. A closed record still gets the search that a site owes, and its ticket.
-// The leader's schedule is in memory only: a new leader searches again, which changes nothing twice.
+// while the record is open. One search serves all notices for which it is due. A closed record still gets the search
+// that a site owes, and its ticket. The schedule is in memory only: a new leader searches again, which changes nothing
+// twice.
 package notices

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
 )
@@ -58,40 +60,58 @@ type starter struct {
 func (s *starter) pass(ctx context.Context) error {
 	rows, err := s.cfg.Cases.ListFollowedNotices(ctx)
 	searched := map[string]time.Time{}
+	var due []*record
 	for i := range rows {
 		row := &rows[i]
-		if !s.searched[row.Number].Equal(row.Changed) {
-			if failure := s.searchFirst(ctx, row.Number); failure != nil {
-				err = errors.Join(err, fmt.Errorf("%s: %w", row.Number, failure))
-				continue
-			}
+		if s.searched[row.Number].Equal(row.Changed) {
+			searched[row.Number] = row.Changed
+			continue
 		}
-		searched[row.Number] = row.Changed
+		switch r, failure := s.prepareFirstSearch(ctx, row.Number); {
+		case failure != nil:
+			err = errors.Join(err, fmt.Errorf("%s: %w", row.Number, failure))
+		case r.awaitsFirstSearch():
+			due = append(due, r)
+		default:
+			searched[row.Number] = row.Changed
+		}
 	}
 	s.searched = searched
+	for _, b := range formBatches(due) {
+		err = errors.Join(err, s.searchFirst(ctx, b))
+	}
 	return err
 }
 
-func (s *starter) searchFirst(ctx context.Context, number string) error {
+// prepareFirstSearch reads a record, and widens the search of a notice that release 0.7.0 has handled.
+func (s *starter) prepareFirstSearch(ctx context.Context, number string) (*record, error) {
 	r, err := s.readRecord(ctx, program, number)
-	if err != nil || !r.awaitsFirstSearch() {
-		return err
+	if err != nil || !r.awaitsFirstSearch() || !r.hasFormerDefault() {
+		return r, err
 	}
-	if r.hasFormerDefault() {
-		widening := entry{Widened: r.decision.At}
-		if err := s.addEntries(ctx, program, number, cases.NoticeChange{}, widening); err != nil {
-			return err
-		}
-		r.apply(&widening)
-	}
+	widening := entry{Widened: r.decision.At}
+	r.apply(&widening)
+	return r, s.addEntries(ctx, program, number, cases.NoticeChange{}, widening)
+}
+
+func (s *starter) searchFirst(ctx context.Context, b batch) error {
 	sites, err := s.cfg.ListSites()
 	if err != nil {
 		return err
 	}
-	if err := s.storeResults(ctx, r, s.searchPast(ctx, r, r.newRequest("subtree", treeDeadline), sites)); err != nil {
-		return err
+	for i, results := range s.searchPast(ctx, b, b.newRequest("subtree", treeDeadline), sites) {
+		r := b[i]
+		failure := s.storeResults(ctx, r, results)
+		if failure == nil {
+			failure = s.openTickets(ctx, r)
+		}
+		if failure != nil {
+			err = errors.Join(err, fmt.Errorf("%s: %w", r.Number, failure))
+			continue
+		}
+		s.searched[r.Number] = r.Changed
 	}
-	return s.openTickets(ctx, r)
+	return err
 }
 
 func (r *record) awaitsFirstSearch() bool {
@@ -159,7 +179,7 @@ func (f *follower) pass(ctx context.Context) error {
 		}
 	}
 	f.schedules = schedules
-	return err
+	return errors.Join(err, f.searchAgain(ctx, sites))
 }
 
 // refresh reads the record unless it is current. Only this job writes to one that is carried out and searched.
@@ -199,11 +219,6 @@ func (f *follower) followSearch(ctx context.Context, s *schedule, sites []api.To
 	if len(r.listSearchedValues()) == 0 || r.awaitsFirstSearch() {
 		return nil
 	}
-	if r.Closed.IsZero() && time.Since(r.decision.At) < followDuration {
-		if err := f.searchAgain(ctx, s, sites); err != nil {
-			return err
-		}
-	}
 	for _, site := range sites {
 		if !r.Closed.IsZero() && !s.owesSearch(identity.Site(site.Site)) {
 			continue
@@ -235,33 +250,90 @@ func (f *follower) store(ctx context.Context, s *schedule, results []result) err
 	return f.ensureTickets(ctx, s)
 }
 
-// searchAgain searches the tree if that is due.
-func (f *follower) searchAgain(ctx context.Context, s *schedule, sites []api.TopologySite) error {
-	r, now := s.record, time.Now()
-	isPastDue := slices.ContainsFunc(repeatAges, func(age time.Duration) bool {
-		at := r.decision.At.Add(age)
+// isFollowed reports whether the notice is still searched for new hits.
+func (s *schedule) isFollowed(now time.Time) bool {
+	r := s.record
+	return r != nil && r.Closed.IsZero() && len(r.listSearchedValues()) > 0 && !r.awaitsFirstSearch() &&
+		now.Sub(r.decision.At) < followDuration
+}
+
+func (s *schedule) isPastDue(now time.Time) bool {
+	return slices.ContainsFunc(repeatAges, func(age time.Duration) bool {
+		at := s.record.decision.At.Add(age)
 		return at.After(s.pastAt) && !at.After(now)
 	})
-	interval := min(max(now.Sub(r.decision.At)/ageDivisor, minRecentInterval), maxRecentInterval)
-	var results []result
-	var missed []identity.Site
-	switch {
-	case isPastDue:
-		s.pastAt, s.recentAt = now, now
-		results = f.searchPast(ctx, r, r.newRequest("subtree", treeDeadline), sites)
-		for _, found := range results {
-			if !found.Answer.isFinal() {
-				missed = append(missed, found.Site)
-			}
+}
+
+// searchAgain searches the tree for the notices for which that is due. A search for new hits takes along the notices
+// that are half due, so that they come to share their searches.
+func (f *follower) searchAgain(ctx context.Context, sites []api.TopologySite) (err error) {
+	now := time.Now()
+	var past, recent []*record
+	isRecentDue := false
+	for _, number := range slices.Sorted(maps.Keys(f.schedules)) {
+		s := f.schedules[number]
+		if !s.isFollowed(now) {
+			continue
 		}
-	case now.Sub(s.recentAt) >= interval:
-		s.recentAt = now
-		results, missed = f.searchRecent(ctx, r, sites)
+		interval := min(max(now.Sub(s.record.decision.At)/ageDivisor, minRecentInterval), maxRecentInterval)
+		switch {
+		case s.isPastDue(now):
+			past = append(past, s.record)
+		case now.Sub(s.recentAt) >= interval/2:
+			recent = append(recent, s.record)
+			isRecentDue = isRecentDue || now.Sub(s.recentAt) >= interval
+		}
 	}
-	for _, site := range missed {
-		s.addRetry(site)
+	for _, b := range formBatches(past) {
+		for i, results := range f.searchPast(ctx, b, b.newRequest("subtree", treeDeadline), sites) {
+			err = errors.Join(err, f.storePast(ctx, f.schedules[b[i].Number], now, results))
+		}
 	}
-	return f.store(ctx, s, results)
+	if !isRecentDue {
+		return err
+	}
+	for _, b := range formBatches(recent) {
+		for i, found := range f.searchRecent(ctx, b, sites) {
+			err = errors.Join(err, f.storeRecent(ctx, f.schedules[b[i].Number], now, found))
+		}
+	}
+	return err
+}
+
+func (f *follower) storePast(ctx context.Context, s *schedule, began time.Time, results []result) error {
+	s.pastAt, s.recentAt = began, began
+	for _, found := range results {
+		if !found.Answer.isFinal() {
+			s.addRetry(found.Site)
+		}
+	}
+	return f.storeOrReread(ctx, s, results)
+}
+
+// storeRecent has a site searched in full if it has not answered, or has a new gap.
+func (f *follower) storeRecent(
+	ctx context.Context, s *schedule, began time.Time, found map[identity.Site]*prevalence.SiteSightings,
+) error {
+	s.recentAt = began
+	var results []result
+	for _, site := range slices.Sorted(maps.Keys(found)) {
+		at := found[site]
+		results = append(results, result{Decision: s.record.decision.At, Site: site, Hits: at.Sightings, IsLowerBound: at.IsLowerBound})
+		if !at.IsFinal || s.record.findSite(site).answer.lacksAny(at.Omissions) {
+			s.addRetry(site)
+		}
+	}
+	return f.storeOrReread(ctx, s, results)
+}
+
+// storeOrReread has the record read again after a failure.
+func (f *follower) storeOrReread(ctx context.Context, s *schedule, results []result) error {
+	err := f.store(ctx, s, results)
+	if err != nil {
+		err = fmt.Errorf("%s: %w", s.record.Number, err)
+		s.record = nil
+	}
+	return err
 }
 
 // retrySite searches a site alone if it has missed a search and can answer now.
@@ -283,7 +355,8 @@ func (f *follower) retrySite(ctx context.Context, s *schedule, site api.Topology
 	case time.Now().Before(next.dueAt):
 		return nil
 	}
-	results := f.searchPast(ctx, s.record, s.record.newRequest(site.Site+"!", siteDeadline), []api.TopologySite{site})
+	alone := batch{s.record}
+	results := f.searchPast(ctx, alone, alone.newRequest(site.Site+"!", siteDeadline), []api.TopologySite{site})[0]
 	switch {
 	case len(results) == 0 || !results[0].Answer.isFinal():
 		next.dueAt = time.Now().Add(next.backoff.Next())

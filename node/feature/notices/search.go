@@ -2,12 +2,13 @@ package notices
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"time"
 
+	"fengsui/analyze/intel/notice"
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/soc/cases"
@@ -31,14 +32,79 @@ func listCodes(sites []api.TopologySite) (codes []identity.Site) {
 	return codes
 }
 
-func (r *record) newRequest(scope string, deadline time.Duration) prevalence.Request {
-	return prevalence.Request{Scope: scope, Since: r.decision.Since, Deadline: deadline, InAnyCase: true}
+// batch holds notices that one search serves.
+type batch []*record
+
+// formBatches joins the notices that search all that is kept. A batch has no more values than one notice may have, so
+// that it takes no longer.
+func formBatches(records []*record) (batches []batch) {
+	var shared batch
+	values := 0
+	for _, r := range records {
+		if r.decision.Days != allDays {
+			batches = append(batches, batch{r})
+			continue
+		}
+		if values+len(r.decision.Ticked) > maxTickedValues && shared != nil {
+			batches = append(batches, shared)
+			shared, values = nil, 0
+		}
+		shared = append(shared, r)
+		values += len(r.decision.Ticked)
+	}
+	if shared != nil {
+		batches = append(batches, shared)
+	}
+	return batches
 }
 
-// searchPast searches all days of the latest decision at the sites in the request's scope.
-func (svc *Service) searchPast(ctx context.Context, r *record, request prevalence.Request, sites []api.TopologySite) []result {
-	began := time.Now().UTC()
+func (b batch) newRequest(scope string, deadline time.Duration) prevalence.Request {
+	return prevalence.Request{Scope: scope, Since: b[0].decision.Since, Deadline: deadline, InAnyCase: true}
+}
+
+func (b batch) listValues() (lists []map[int]notice.Candidate) {
+	for _, r := range b {
+		lists = append(lists, r.listSearchedValues())
+	}
+	return lists
+}
+
+// searchPast searches all days of the latest decisions at the sites in the request's scope. It returns the results of
+// each notice.
+func (svc *Service) searchPast(ctx context.Context, b batch, request prevalence.Request, sites []api.TopologySite) [][]result {
 	// The days are read first, so that the search covers every day that the reply names.
+	answers := svc.askForDays(ctx, request, sites)
+	var found []map[identity.Site]*prevalence.SiteSightings
+	if slices.ContainsFunc(answers, func(a answer) bool { return a.Extent != refused }) {
+		found = prevalence.FindSightings(ctx, svc.cfg.Query, request, b.listValues(), listCodes(sites))
+	}
+	results := make([][]result, len(b))
+	for n, r := range b {
+		for i, a := range answers {
+			at := result{Decision: r.decision.At, Site: identity.Site(sites[i].Site), Answer: &a}
+			if found != nil {
+				at.addSightings(found[n][at.Site])
+			}
+			results[n] = append(results[n], at)
+		}
+	}
+	return results
+}
+
+func (at *result) addSightings(found *prevalence.SiteSightings) {
+	at.Hits, at.IsLowerBound = found.Sightings, found.IsLowerBound
+	switch {
+	case at.Answer.Extent != inFull:
+	case found.IsFinal:
+		at.Answer.setOmissions(found.Omissions)
+	default:
+		at.Answer.Extent = inPart
+	}
+}
+
+// askForDays returns the days that each site holds, or nothing if ctx has ended.
+func (svc *Service) askForDays(ctx context.Context, request prevalence.Request, sites []api.TopologySite) (answers []answer) {
+	began := time.Now().UTC()
 	var traffic, logs *holdings
 	task.Each(ctx, []func(){
 		func() { traffic = findHoldings(ctx, svc.cfg.Query, logsql.Events, request) },
@@ -47,54 +113,25 @@ func (svc *Service) searchPast(ctx context.Context, r *record, request prevalenc
 	if traffic == nil || logs == nil { // ctx has ended
 		return nil
 	}
-	var results []result
-	isAnyAnswering := false
+	extents := slices.Concat(traffic.extents, logs.extents)
 	for _, site := range sites {
 		code := identity.Site(site.Site)
-		a := &answer{At: began, Extent: findExtent(code, slices.Concat(traffic.extents, logs.extents))}
+		a := answer{At: began, Extent: findExtent(code, extents)}
 		a.Traffic, a.Logs = joinDays(traffic.days[code]), joinDays(logs.days[code])
 		// Neither a link of files nor another vendor's platform answers such queries.
 		if site.Limits.ByFiles || site.ThirdParty {
-			a = &answer{At: began, Extent: refused}
+			a = answer{At: began, Extent: refused}
 		}
-		isAnyAnswering = isAnyAnswering || a.Extent != refused
-		results = append(results, result{Decision: r.decision.At, Site: code, Answer: a})
+		answers = append(answers, a)
 	}
-	if !isAnyAnswering {
-		return results
-	}
-	found := prevalence.FindSightings(ctx, svc.cfg.Query, request, r.listSearchedValues(), listCodes(sites))
-	for i := range results {
-		at := &results[i]
-		at.Hits, at.IsLowerBound = found[at.Site].Sightings, found[at.Site].IsLowerBound
-		if at.Answer.Extent != inFull {
-			continue
-		}
-		if found[at.Site].IsFinal {
-			at.Answer.setOmissions(found[at.Site].Omissions)
-		} else {
-			at.Answer.Extent = inPart
-		}
-	}
-	return results
+	return answers
 }
 
-// searchRecent looks for new hits in the whole tree. It also returns the sites that have not answered in full, or
-// that have a new gap.
-func (svc *Service) searchRecent(ctx context.Context, r *record, sites []api.TopologySite) (results []result, missed []identity.Site) {
-	request := r.newRequest("subtree", treeDeadline)
-	if since := time.Now().Add(-recentWindow); since.After(request.Since) {
-		request.Since = since
-	}
-	found := prevalence.FindSightings(ctx, svc.cfg.Query, request, r.listSearchedValues(), listCodes(sites))
-	for _, site := range slices.Sorted(maps.Keys(found)) {
-		at := found[site]
-		results = append(results, result{Decision: r.decision.At, Site: site, Hits: at.Sightings, IsLowerBound: at.IsLowerBound})
-		if !at.IsFinal || r.findSite(site).answer.lacksAny(at.Omissions) {
-			missed = append(missed, site)
-		}
-	}
-	return results, missed
+// searchRecent looks for new hits in the whole tree. It returns the answers for each notice.
+func (svc *Service) searchRecent(ctx context.Context, b batch, sites []api.TopologySite) []map[identity.Site]*prevalence.SiteSightings {
+	request := b.newRequest("subtree", treeDeadline)
+	request.Since = timeutil.Later(request.Since, time.Now().Add(-recentWindow))
+	return prevalence.FindSightings(ctx, svc.cfg.Query, request, b.listValues(), listCodes(sites))
 }
 
 // storeResults adds what is new to the record, and to r.

@@ -1,10 +1,13 @@
 package notices
 
 import (
+	"fmt"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"fengsui/node/api"
 	"fengsui/node/soc/cases"
 	"fengsui/node/storage/eventstore/logsql"
 )
@@ -19,6 +22,34 @@ func TestANoticeSearchesAllThatIsKept(t *testing.T) {
 		s.checkCounties(number, "found 1 1, found 1 1, clear 0 0")
 		s.checkReply(number, "回查了所存的全部流量和日志记录", "日志 1999-07-02、2000-01-01|所存 2 天记录中未发现")
 		checkEqual(t, "days", s.view(number).Act.Days, "0")
+	})
+}
+
+func TestOneSearchServesAllOpenNotices(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		s.statuses[province] = "answered"
+		var numbers []string
+		for i := range 5 {
+			numbers = append(numbers, s.handle(fmt.Sprintf("木马回连 203.0.113.%d", 101+i), ActRequest{}))
+			s.runFor(3 * pollInterval)
+		}
+		s.runFor(5 * time.Minute)
+		var listed []int
+		s.editAnswer = func(r api.QueryRequest, _ *api.QueryResult) {
+			if r.Store == logsql.Logs && strings.Contains(r.Expr, "destination.ip:in") {
+				listed = append(listed, strings.Count(r.Expr, "203.0.113."))
+			}
+		}
+		s.connect(countyA, 0, "10.1.1.7", "203.0.113.102")
+		s.connect(countyB, 0, "10.2.1.7", "203.0.113.105")
+		s.runFor(time.Minute)
+		if len(listed) == 0 || len(listed) > 2 || slices.Min(listed) != len(numbers) {
+			t.Errorf("got queries for %v values in a minute, want one or two for all %d", listed, len(numbers))
+		}
+		for i, want := range []string{"0 0", "1 0", "0 0", "0 0", "0 1"} {
+			sites := s.view(numbers[i]).Sites
+			checkEqual(t, numbers[i], fmt.Sprint(len(sites[1].Tickets), len(sites[2].Tickets)), want)
+		}
 	})
 }
 

@@ -32,6 +32,7 @@ func ForIndicator(kind, value string) (Target, error) {
 	return Target{
 		Searches:   []Search{{Store: "events", Expr: expr}, {Store: "logs", Expr: expr}},
 		findHost:   finder.findHost,
+		kind:       parsed.Kind,
 		newMatcher: func(hit func(time.Time)) matcher { return &indicatorMatcher{finder: &finder, hit: hit} },
 	}, nil
 }

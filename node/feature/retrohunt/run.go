@@ -3,6 +3,7 @@ package retrohunt
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
@@ -15,6 +16,8 @@ import (
 	"fengsui/internal/chinatime"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
+	"fengsui/node/feature/retrohunt/prevalence"
+	"fengsui/node/infra/beijing"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/siem/searchrule"
 	"fengsui/node/soc/compromise/fact"
@@ -63,6 +66,7 @@ var classes = map[string]event.Class{"events": event.ClassTraffic, "logs": event
 type Target struct {
 	Searches []Search
 	fields   []string // the stored fields that its rules test
+	kind     string   // of the indicator; "" for rules
 	// newMatcher returns a matcher for the events of one node. It calls hit with the time of each finding.
 	newMatcher func(hit func(at time.Time)) matcher
 	// findHost, if set, returns the address and the name of the host that a matching event concerns.
@@ -79,7 +83,7 @@ type matcher interface {
 
 // HuntRange selects the sites and the time to search.
 type HuntRange struct {
-	Since time.Time `json:"since,omitzero" doc:"absent: 7 days before until; at most 366 days before it"`
+	Since time.Time `json:"since,omitzero" doc:"at most 366 days before until, which is the default for an indicator; for a rule, 7"`
 	Until time.Time `json:"until,omitzero" doc:"absent: now"`
 	Scope string    `json:"scope,omitempty" maxLength:"16" doc:"as in a query; absent: subtree"`
 }
@@ -182,7 +186,11 @@ func Run(ctx context.Context, querier Querier, target Target, within HuntRange) 
 		until = time.Now()
 	}
 	since := within.Since
-	if since.IsZero() {
+	switch {
+	case !since.IsZero():
+	case target.kind != "": // the store's index finds an indicator quickly
+		since = until.Add(-maxPeriod)
+	default:
 		since = until.Add(-defaultPeriod)
 	}
 	if !since.Before(until) || until.Sub(since) > maxPeriod {
@@ -195,6 +203,9 @@ func Run(ctx context.Context, querier Querier, target Target, within HuntRange) 
 	}
 	sites, err := r.countCandidates(ctx, cmp.Or(within.Scope, "subtree"))
 	if err != nil {
+		return RetroHunt{}, err
+	}
+	if err := r.checkDigests(ctx, cmp.Or(within.Scope, "subtree"), sites); err != nil {
 		return RetroHunt{}, err
 	}
 	limit := shareLimit(sites)
@@ -282,6 +293,27 @@ func (r *run) countCandidates(ctx context.Context, scope string) ([]*siteRun, er
 		}
 	}
 	return slices.SortedFunc(maps.Values(byCode), func(a, b *siteRun) int { return cmp.Compare(a.Site, b.Site) }), nil
+}
+
+// checkDigests makes the result of a site partial if it has not computed the kind of digest that is looked for.
+func (r *run) checkDigests(ctx context.Context, scope string, sites []*siteRun) error {
+	expr := prevalence.BuildDigestCheck(r.target.kind)
+	if expr == "" {
+		return nil
+	}
+	result, err := r.querier.Query(ctx, r.result.Request(Search{Store: logsql.Events, Expr: expr}, scope))
+	for _, answer := range result.Sites {
+		if answer.Rows > 0 && answer.Status == statusAnswered {
+			omission := prevalence.ReadDigestCheck(answer.Site, r.target.kind, result.Events)
+			answer.Status = "partial"
+			answer.Reason = fmt.Sprintf("the digest %s was not computed for files in traffic from %s to %s", r.target.kind,
+				beijing.FormatMinute(omission.From, "?"), beijing.FormatMinute(omission.Until, "?"))
+		}
+		if i := slices.IndexFunc(sites, func(site *siteRun) bool { return site.Site == answer.Site }); i >= 0 {
+			sites[i].recordAnswer(answer)
+		}
+	}
+	return err
 }
 
 // shareLimit returns the most candidates that one search may fetch from one site, so that all stay within

@@ -40,7 +40,8 @@ func (f *fakeTree) add(site string, at time.Time, pairs ...string) {
 }
 
 func (f *fakeTree) Query(_ context.Context, r api.QueryRequest) (result api.QueryResult, err error) {
-	filter, err := logsql.ParseFilter(logsql.Expand(r.Expr).Text, noon)
+	expr, _, isGrouped := strings.Cut(r.Expr, " | stats ")
+	filter, err := logsql.ParseFilter(logsql.Expand(expr).Text, noon)
 	if err != nil {
 		return result, err
 	}
@@ -61,6 +62,9 @@ func (f *fakeTree) Query(_ context.Context, r api.QueryRequest) (result api.Quer
 				continue
 			}
 			answer.Rows++
+			if isGrouped {
+				row = api.Event{"fengsui.node": row["fengsui.node"], "earliest": row["@timestamp"], "latest": row["@timestamp"]}
+			}
 			if !r.Count && len(result.Events) < min(r.Limit, f.pageRows) {
 				result.Events = append(result.Events, row)
 			}
@@ -188,6 +192,23 @@ func TestIndicatorsMatchAsTheyDoLive(t *testing.T) {
 		if err != nil || result.Hits != want {
 			t.Errorf("%s has %d hits, want %d: %v", value, result.Hits, want, err)
 		}
+	}
+}
+
+func TestAnIndicatorIsSearchedInAllThatCanShowIt(t *testing.T) {
+	t.Parallel()
+	sha1 := strings.Repeat("5e", 20)
+	tree := newTree()
+	tree.add("440106", noon.Add(-180*day), "event.dataset", "fileinfo", "file.hash.sha1", sha1)
+	tree.add("440111", noon, "event.dataset", "fileinfo", "file.hash.md5", sha1[:32])
+	target, err := ForIndicator("", sha1)
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := Run(t.Context(), tree, target, HuntRange{Until: noon.Add(time.Hour)})
+	const want = "the digest sha1 was not computed for files in traffic from 2026-03-12 12:00 to 2026-03-12 12:00"
+	if err != nil || result.Hits != 1 || result.Complete || !result.Sites[0].IsComplete() || result.Sites[1].Reason != want {
+		t.Errorf("got %+v and %v, want one hit, and for 440111: %s", result.Sites, err, want)
 	}
 }
 

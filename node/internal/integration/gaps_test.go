@@ -21,7 +21,6 @@ func TestACountyThatHasLostItsStoreIsNeverClear(t *testing.T) {
 	w := newWorld(t)
 	province := w.add("440000", "n1", "").start()
 	county := w.startCountyWithPast(province, "440106")
-	county.replay()
 	var stored uint64
 	w.until("the journal lets go of the traffic", func() error {
 		status, err := county.Status(t.Context())

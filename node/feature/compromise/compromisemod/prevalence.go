@@ -40,7 +40,7 @@ func FormatPrevalence(f *command.Flags, sites SiteNames, p *fact.Prevalence, ind
 		lines = append(lines, f.Sprintf("cannot be searched from here: %s", sites.format(p.NotSearched...)))
 	}
 	if len(p.Partial) > 0 {
-		lines = append(lines, f.Sprintf("searched in part, because they have lost events: %s", sites.format(p.Partial...)))
+		lines = append(lines, f.Sprintf("searched in part, because they lack events or digests: %s", sites.format(p.Partial...)))
 	}
 	if others := p.MissingSites - len(p.Pending) - len(p.NotSearched) - len(p.Partial); others > 0 {
 		lines = append(lines, f.Sprintf("other sites that were not searched: %d", others))

@@ -8,12 +8,12 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/intel/notice"
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api"
+	"fengsui/node/soc/compromise/fact"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -22,58 +22,73 @@ var digestFields = map[string]string{
 	"md5": "file.hash.md5", "sha1": "file.hash.sha1", "sha256": "file.hash.sha256", "sm3": "fengsui.file.hash.sm3",
 }
 
-func listDigestKinds(values map[int]notice.Candidate) (kinds []string) {
-	for _, value := range values {
-		if digestFields[value.Kind] != "" && !slices.Contains(kinds, value.Kind) {
-			kinds = append(kinds, value.Kind)
-		}
+// BuildDigestCheck returns a query for the files in traffic that have some digest, but not this kind. It asks the events
+// and not the settings, which may have changed since. It returns "" for any other kind of value.
+func BuildDigestCheck(kind string) string {
+	if digestFields[kind] == "" {
+		return ""
 	}
-	slices.Sort(kinds)
-	return kinds
-}
-
-// digestCheck says in which traffic the sites cannot search for some kinds of digest.
-type digestCheck struct {
-	omissions map[identity.Site][]Omission
-	// isOpen has the sites that have not answered in full.
-	isOpen    map[identity.Site]bool
-	hasFailed bool
-}
-
-// checkDigests finds the files that have some digest, but not one of the kinds. It asks the events and not the settings,
-// which may have changed since.
-func checkDigests(ctx context.Context, query QueryFunc, request Request, kinds []string) digestCheck {
-	check := digestCheck{omissions: map[identity.Site][]Omission{}, isOpen: map[identity.Site]bool{}}
 	hasDigest := strings.Join(slices.Sorted(maps.Values(digestFields)), ":* or ") + ":*"
-	for _, kind := range kinds {
-		answer, err := query(ctx, api.QueryRequest{
-			Expr: fmt.Sprintf("event.dataset:=%s (%s) -%s:* | stats by (%s) min(_time) earliest, max(_time) latest",
-				event.KindFile, hasDigest, digestFields[kind], nodeField),
-			Store: logsql.Events, Scope: request.Scope, Since: request.Since, Deadline: request.Deadline, Limit: wire.QueryRowsMax,
-		})
-		check.hasFailed = check.hasFailed || err != nil
-		for _, site := range answer.Sites {
-			check.addSite(site, kind, answer.Events)
-		}
-	}
-	return check
+	return fmt.Sprintf("event.dataset:=%s (%s) -%s:* | stats by (%s) min(_time) earliest, max(_time) latest",
+		event.KindFile, hasDigest, digestFields[kind], nodeField)
 }
 
-func (c *digestCheck) addSite(site api.SiteAnswer, kind string, rows []api.Event) {
-	code := identity.Site(site.Site)
+// ReadDigestCheck returns the period of a site in the rows of that query. Its times are zero if there is none.
+func ReadDigestCheck(site, kind string, rows []api.Event) Omission {
 	omission := Omission{StoreGap: api.StoreGap{Store: logsql.Events}, Digest: kind}
 	for _, row := range rows {
 		first, firstErr := time.Parse(time.RFC3339Nano, row["earliest"])
 		last, lastErr := time.Parse(time.RFC3339Nano, row["latest"])
-		if firstErr == nil && lastErr == nil && strings.HasPrefix(row[nodeField], site.Site+"/") {
+		if firstErr == nil && lastErr == nil && strings.HasPrefix(row[nodeField], site+"/") {
 			omission.From = timeutil.Earlier(omission.From, first.UTC())
 			omission.Until = timeutil.Later(omission.Until, last.UTC())
 		}
 	}
-	switch {
-	case !site.HasSearchedAllItHolds() || site.Rows > 0 && omission.From.IsZero():
-		c.isOpen[code] = true
-	case site.Rows > 0:
-		c.omissions[code] = append(c.omissions[code], omission)
+	return omission
+}
+
+// guessDigestKind takes 64 digits for SHA-256, because a fact does not name its kind.
+func guessDigestKind(key fact.Key) string {
+	for _, kind := range []string{"md5", "sha1", "sha256"} {
+		if len(key.Value) == digestLengths[kind] {
+			return kind
+		}
+	}
+	return ""
+}
+
+// checkDigests finds the traffic in which the sites cannot search for the digests among the keys.
+func (s *search) checkDigests(ctx context.Context, findKind func(fact.Key) string) {
+	keysByKind := map[string][]fact.Key{}
+	for _, key := range s.Keys {
+		if kind := findKind(key); key.Kind == fact.Digest && digestFields[kind] != "" {
+			keysByKind[kind] = append(keysByKind[kind], key)
+		}
+	}
+	for _, kind := range slices.Sorted(maps.Keys(keysByKind)) {
+		answer, err := s.query(ctx, api.QueryRequest{
+			Expr: BuildDigestCheck(kind), Store: logsql.Events, Scope: s.Scope, Since: s.Since, Deadline: s.Deadline,
+			Limit: wire.QueryRowsMax,
+		})
+		s.addDigestCheck(kind, keysByKind[kind], answer, err)
+	}
+}
+
+func (s *search) addDigestCheck(kind string, keys []fact.Key, answer api.QueryResult, err error) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for i, site := range answer.Sites {
+		if site.Rows == 0 || !site.HasSearchedAllItHolds() {
+			continue
+		}
+		answer.Sites[i].Status, answer.Sites[i].Gaps = "partial", nil
+		if omission := ReadDigestCheck(site.Site, kind, answer.Events); !omission.From.IsZero() {
+			code := identity.Site(site.Site)
+			s.digestGaps[code] = append(s.digestGaps[code], omission)
+			answer.Sites[i].Gaps = []api.StoreGap{omission.StoreGap}
+		}
+	}
+	for _, key := range keys {
+		s.results[key].addGaps(answer, err)
 	}
 }

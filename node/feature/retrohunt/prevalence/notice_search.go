@@ -53,55 +53,81 @@ type Omission struct {
 	Digest string `json:"digest,omitempty" doc:"no event is lost, but the files of the period lack this digest: md5, sha1, sha256 or sm3"`
 }
 
-// FindSightings searches the sites for the values of a notice, which are given by their indexes. Unlike the search for
-// the facts of an intrusion, it also finds networks and the connections that came from an address. request.Keys is
-// ignored, and sites lists those in its scope.
+// FindSightings searches the sites once for the values of several notices, and returns the answers for each. The values
+// are given by their indexes. Unlike the search for the facts of an intrusion, it also finds networks and the
+// connections that came from an address. request.Keys is ignored, and sites lists those in its scope.
 func FindSightings(
-	ctx context.Context, query QueryFunc, request Request, values map[int]notice.Candidate, sites []identity.Site,
-) map[identity.Site]*SiteSightings {
-	users := map[fact.Key][]indexedValue{}
-	for _, i := range slices.Sorted(maps.Keys(values)) {
-		for _, key := range listCandidateKeys(values[i]) {
-			users[key] = append(users[key], indexedValue{i, values[i]})
+	ctx context.Context, query QueryFunc, request Request, notices []map[int]notice.Candidate, sites []identity.Site,
+) (answers []map[identity.Site]*SiteSightings) {
+	request.Keys = nil
+	digestKinds := map[fact.Key]string{}
+	lists := make([][]searchedValue, len(notices))
+	for n, values := range notices {
+		for _, i := range slices.Sorted(maps.Keys(values)) {
+			for _, key := range listCandidateKeys(values[i]) {
+				lists[n] = append(lists[n], searchedValue{Candidate: values[i], index: i, key: key})
+				request.Keys = append(request.Keys, key)
+				digestKinds[key] = values[i].Kind
+			}
 		}
 	}
-	request.Keys = slices.SortedFunc(maps.Keys(users), compareKeys)
+	slices.SortFunc(request.Keys, compareKeys)
+	request.Keys = slices.Compact(request.Keys)
 	query = reportDoubtfulSites(query, request.Scope, sites)
 	outbound := newSearch(query, request)
 	inbound := newSearch(swapEnds(query), request)
-	var digests digestCheck
 	task.Each(ctx, []func(){
-		func() { digests = checkDigests(ctx, query, request, listDigestKinds(values)) },
+		func() { outbound.checkDigests(ctx, func(key fact.Key) string { return digestKinds[key] }) },
 		func() { outbound.runLookups(ctx, slices.Concat(lookups, listNetworkLookups())) },
 		func() { inbound.runLookups(ctx, listInboundLookups()) },
 	}, func(_ context.Context, run func()) { run() })
 
-	found := map[identity.Site]*SiteSightings{}
-	for _, site := range sites {
-		at := &SiteSightings{IsFinal: ctx.Err() == nil && !digests.hasFailed && !digests.isOpen[site]}
-		for _, store := range []string{logsql.Events, logsql.Logs} {
-			gaps := outbound.storeGaps[siteStore{site, store}]
-			if gaps == nil {
-				gaps = inbound.storeGaps[siteStore{site, store}]
-			}
-			for _, gap := range gaps {
-				at.Omissions = append(at.Omissions, Omission{StoreGap: gap})
-			}
+	for _, values := range lists {
+		found := map[identity.Site]*SiteSightings{}
+		for _, site := range sites {
+			found[site] = collectSightings(outbound, inbound, site, values)
+			found[site].IsFinal = found[site].IsFinal && ctx.Err() == nil
 		}
-		at.Omissions = append(at.Omissions, digests.omissions[site]...)
-		for _, key := range request.Keys {
-			at.add(outbound, key, site, Sighting{}, users[key])
-			if key.Kind == fact.Address || key.Kind == network {
-				at.add(inbound, key, site, Sighting{IsInbound: true}, users[key])
-			}
-		}
-		found[site] = at
+		answers = append(answers, found)
 	}
-	return found
+	return answers
 }
 
-// add records what a search has found for one fact, as a copy of template for each value and host.
-func (at *SiteSightings) add(s *search, key fact.Key, site identity.Site, template Sighting, values []indexedValue) {
+// searchedValue is a value of a notice, with one of the keys by which it is searched.
+type searchedValue struct {
+	notice.Candidate
+	index int
+	key   fact.Key
+}
+
+func collectSightings(outbound, inbound *search, site identity.Site, values []searchedValue) *SiteSightings {
+	at := &SiteSightings{IsFinal: true}
+	for _, store := range []string{logsql.Events, logsql.Logs} {
+		gaps := outbound.storeGaps[siteStore{site, store}]
+		if gaps == nil {
+			gaps = inbound.storeGaps[siteStore{site, store}]
+		}
+		for _, gap := range gaps {
+			at.Omissions = append(at.Omissions, Omission{StoreGap: gap})
+		}
+	}
+	for _, omission := range outbound.digestGaps[site] {
+		if slices.ContainsFunc(values, func(v searchedValue) bool { return v.Kind == omission.Digest }) {
+			at.Omissions = append(at.Omissions, omission)
+		}
+	}
+	for _, value := range values {
+		at.add(outbound, site, Sighting{}, value)
+		if value.key.Kind == fact.Address || value.key.Kind == network {
+			at.add(inbound, site, Sighting{IsInbound: true}, value)
+		}
+	}
+	return at
+}
+
+// add records what a search has found for one value, as a copy of template for each host.
+func (at *SiteSightings) add(s *search, site identity.Site, template Sighting, value searchedValue) {
+	key := value.key
 	gap, wasAsked := s.results[key].Gaps[site]
 	if !wasAsked || gap.isOpen() || s.results[key].Err != nil {
 		at.IsFinal = false
@@ -119,17 +145,10 @@ func (at *SiteSightings) add(s *search, key fact.Key, site identity.Site, templa
 	for _, h := range hosts {
 		template.Address, template.Name = h.Address, h.Name
 		template.First, template.Last = h.First, h.Last
-		for _, value := range values {
-			template.Value = value.index
-			template.Met = describeMet(value.Candidate, key, contacts[hostKey{h.Address, h.Name}])
-			at.Sightings = append(at.Sightings, template)
-		}
+		template.Value = value.index
+		template.Met = describeMet(value.Candidate, key, contacts[hostKey{h.Address, h.Name}])
+		at.Sightings = append(at.Sightings, template)
 	}
-}
-
-type indexedValue struct {
-	index int
-	notice.Candidate
 }
 
 // describeMet returns what a host has really met, if a value says more than the key by which the host was found.

@@ -33,7 +33,7 @@ type Gap string
 const (
 	Pending     Gap = "pending"      // the site is offline or slow, or has not yet stored all its events
 	NotSearched Gap = "not_searched" // the site refuses, or cannot be asked
-	Lost        Gap = "lost"         // the site has searched all that it holds, but has lost events of the time
+	Lost        Gap = "lost"         // the site has searched all that it holds, but lacks events or digests of the time
 )
 
 // isOpen reports whether asking the site again may find more.
@@ -77,6 +77,8 @@ type search struct {
 	hosts   map[fact.Key]map[identity.Site]*hostSet
 	// storeGaps has those of the latest answer about each store.
 	storeGaps map[siteStore][]api.StoreGap
+	// digestGaps has the traffic that lacks the kind of a digest that is searched.
+	digestGaps map[identity.Site][]Omission
 }
 
 type siteStore struct {
@@ -89,6 +91,7 @@ func newSearch(query QueryFunc, request Request) *search {
 	s.results = map[fact.Key]*Result{}
 	s.hosts = map[fact.Key]map[identity.Site]*hostSet{}
 	s.storeGaps = map[siteStore][]api.StoreGap{}
+	s.digestGaps = map[identity.Site][]Omission{}
 	for _, key := range request.Keys {
 		s.results[key] = &Result{Found: map[identity.Site]SiteResult{}, Gaps: map[identity.Site]Gap{}}
 		s.hosts[key] = map[identity.Site]*hostSet{}
@@ -108,6 +111,7 @@ func (s *search) runLookups(ctx context.Context, list []lookup) {
 func Search(ctx context.Context, query QueryFunc, request Request) map[fact.Key]*Result {
 	s := newSearch(query, request)
 	s.runLookups(ctx, lookups)
+	s.checkDigests(ctx, guessDigestKind)
 	for key, bySite := range s.hosts {
 		result := s.results[key]
 		names := newNaming(key, request.Addresses[key], bySite)

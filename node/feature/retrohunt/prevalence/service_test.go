@@ -64,6 +64,22 @@ func TestACountyThatHasLostEventsIsNamedAndNotAskedAgain(t *testing.T) {
 	})
 }
 
+func TestACountyThatHasNotComputedADigestIsSearchedInPart(t *testing.T) {
+	testenv.RunInBubble(t, func(t *testing.T) {
+		tree := newFakeTree(t)
+		sha1 := fact.Key{Kind: fact.Digest, Value: "5e3a91c75e3a91c75e3a91c75e3a91c75e3a91c7"}
+		md5 := fact.Key{Kind: fact.Digest, Value: sha1.Value[:32]}
+		tree.addEvent(countyB, "events", day, "event.dataset", "fileinfo", "file.hash.md5", sha1.Value[1:33])
+		tree.convictHost(countyA, sha1, md5)
+		top := tree.openSite(province, false).runFor(1)
+		for key, want := range map[fact.Key]string{sha1: "[440106] 6", md5: "[] 6"} {
+			if p, _ := top.Find(key); fmt.Sprint(p.Partial, p.TotalSites) != want {
+				t.Errorf("%s: got %v of %d sites searched in part, want %s", key.Value, p.Partial, p.TotalSites, want)
+			}
+		}
+	})
+}
+
 func TestTheTreeIsSearchedOnceAndSitesLearnOnlyTheirOwnHosts(t *testing.T) {
 	testenv.RunInBubble(t, func(t *testing.T) {
 		tree := newIntrudedTree(t)

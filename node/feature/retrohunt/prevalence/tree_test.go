@@ -1,6 +1,7 @@
 package prevalence
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"log/slog"
@@ -150,7 +151,7 @@ func (tree *fakeTree) query(asker identity.Site, r api.QueryRequest) (result api
 
 func (s storedEvent) toRow() *logsql.Row {
 	var e event.Event
-	e.Reset("test", s.at)
+	e.Reset(cmp.Or(s.fields["event.dataset"], "test"), s.at)
 	for name, value := range s.fields {
 		e.Str(e.Name(name), value)
 	}
