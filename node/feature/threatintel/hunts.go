@@ -76,6 +76,9 @@ func (svc *Service) newHuntTask(manual bool) backgroundTask {
 		if wasFullScan && !errors.Is(err, victorialogs.ErrDown) {
 			lastFullScan = time.Now()
 		}
+		if err == nil {
+			err = svc.recordHuntGaps(ctx, progressKey, targets, savedProgress)
+		}
 		if err != nil {
 			return 0, err
 		}
@@ -190,11 +193,12 @@ func (v *view) findFirstAdded(e *Entry) (first time.Time) {
 	return first
 }
 
-// huntedSites lists the sites at which a node has searched its stored events for the value of c. It considers only the
-// sites that within accepts.
+// huntedSites lists the sites at which a node has searched its stored events for the value of c, in full and in part.
+// It considers only the sites that within accepts.
 func (svc *Service) huntedSites(
 	v *view, c *claim.Claim, within func(identity.Site) bool,
-) (sites []string, err error) {
+) (sites, inPart []string, err error) {
+	hasGap := map[string]bool{}
 	// Each location says where one source stores its claim about the value.
 	claimLocations := v.placesOf(c)
 	// The empty origin and key prefix select the progress of every node of every site.
@@ -207,10 +211,15 @@ func (svc *Service) huntedSites(
 			if within(it.Origin) && hunt.IsSearchable(c.Kind) && !searchedUpTo.Before(s.addedAt(location)) {
 				sites = append(sites, it.Origin.String())
 			}
+			if coversClaim(it, c.Kind, s.id(), s.addedAt(location)) {
+				hasGap[it.Origin.String()] = true
+			}
 		}
 		return true
 	})
-	return slices.Compact(sites), err
+	sites = slices.Compact(sites)
+	inPart = slices.DeleteFunc(slices.Clone(sites), func(site string) bool { return !hasGap[site] })
+	return slices.DeleteFunc(sites, func(site string) bool { return hasGap[site] }), inPart, err
 }
 
 // scopeFilter returns a predicate for the sites in a scope. "CODE" selects a site and all sites below it, "CODE!" only

@@ -78,6 +78,39 @@ func TestAHuntReportsEachHostOrCountsItsLoss(t *testing.T) {
 	})
 }
 
+// storeWithoutSHA1 has one file in traffic, for which no SHA-1 was computed.
+type storeWithoutSHA1 struct{ *storedLookups }
+
+func (storeWithoutSHA1) Query(_ context.Context, _ event.Class, q victorialogs.Query, yield func(victorialogs.Row) error) error {
+	if strings.Contains(q.Query, "-file.hash.sha1:*") {
+		return yield(nil)
+	}
+	return nil
+}
+
+func TestAHuntThatCouldNotSeeEverythingSaysSo(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newSite(t)
+		hasGap := false
+		s.cfg.Events = storeWithoutSHA1{}
+		s.cfg.MayHaveGaps = func() bool { return hasGap }
+		runHunt := s.newHuntTask(false /* manual */)
+		sha1 := strings.Repeat("5e", 20)
+		s.take("first", "value,confidence\nearly.example,90\n"+sha1+",90", false)
+		must(runHunt(t.Context(), s.view.Load()))
+		<-time.After(time.Hour)
+		hasGap = true
+		s.take("first", "value,confidence\nlate.example,90", false)
+		must(runHunt(t.Context(), s.view.Load()))
+		for value, wantInPart := range map[string]int{"early.example": 0, sha1: 1, "late.example": 1} {
+			full, inPart, err := s.huntedSites(s.view.Load(), new(must(claim.Parse("", value))), s.scopeFilter(""))
+			if err != nil || len(inPart) != wantInPart || len(full) != 1-wantInPart {
+				t.Errorf("%s: got %v in full, %v in part and %v, want %d in part", value, full, inPart, err, wantInPart)
+			}
+		}
+	})
+}
+
 func TestALiveHitHidesNoHostThatMetTheIndicatorEarlier(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSite(t)

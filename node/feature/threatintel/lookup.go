@@ -100,6 +100,8 @@ type Details struct {
 	SearchedSites []string   `json:"hunted,omitempty" doc:"the sites that have looked for it in their stored events"`
 	Blocks        []Block    `json:"blocks,omitempty"`
 	Search        string     `json:"search,omitempty" doc:"finds its events, in LogsQL"`
+
+	PartlySearchedSites []string `json:"hunted_in_part,omitempty" doc:"not among hunted: they lack events, or this kind of digest"`
 	// Related lists the keys of other entries that have the same malware family, actor or /24 network. Only entries
 	// that some site has sighted are included.
 	Related []string `json:"kin,omitempty" doc:"keys of others that the tree has met: of its family, its actor or its /24"`
@@ -143,7 +145,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 			d.Related = append(d.Related, other.Key)
 		}
 	}
-	d.SearchedSites, err = svc.huntedSites(v, &parsed, inScope)
+	d.SearchedSites, d.PartlySearchedSites, err = svc.huntedSites(v, &parsed, inScope)
 	return d, err
 }
 

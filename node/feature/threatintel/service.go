@@ -44,8 +44,10 @@ type Config struct {
 	// Documents holds the signed policy documents that sites issue to the sites below.
 	Documents issue.Store
 	Events    hunt.Store // nil if this node stores no events
-	Adoptions Adoptions  // supplies the indicators adopted from the sites below; may be nil
-	BytesMax  int        // memory limit for all claims; 0 means the maximum, 800 MiB
+	// MayHaveGaps reports whether Events has lost any events. It is required with Events.
+	MayHaveGaps func() bool
+	Adoptions   Adoptions // supplies the indicators adopted from the sites below; may be nil
+	BytesMax    int       // memory limit for all claims; 0 means the maximum, 800 MiB
 	// UpdateBytesMax is a lower limit that only refuses updates, and never unloads stored sources. 0 means BytesMax.
 	UpdateBytesMax int
 	Logger         *slog.Logger

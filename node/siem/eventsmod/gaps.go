@@ -161,6 +161,14 @@ func (m *Module) ListGaps(class event.Class) ([]query.Gap, error) {
 	return list, nil
 }
 
+// MayHaveGaps reports whether the store lacks events or logs of any period, or that is not known.
+func (m *Module) MayHaveGaps() bool {
+	return slices.ContainsFunc(searchedClasses(), func(class event.Class) bool {
+		list, err := m.ListGaps(class)
+		return err != nil || len(list) > 0
+	})
+}
+
 type recountError struct{}
 
 func (recountError) Error() string {

@@ -2,35 +2,28 @@ package prevalence
 
 import (
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
-	"fengsui/capture/event"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api"
+	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/soc/compromise/fact"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
-// digestFields has the field of each kind of digest that a sensor may compute. It is read-only.
-var digestFields = map[string]string{
-	"md5": "file.hash.md5", "sha1": "file.hash.sha1", "sha256": "file.hash.sha256", "sm3": "fengsui.file.hash.sm3",
-}
-
-// BuildDigestCheck returns a query for the files in traffic that have some digest, but not this kind. It asks the events
-// and not the settings, which may have changed since. It returns "" for any other kind of value.
+// BuildDigestCheck returns a query for the period in which each node has not computed a kind of digest. It returns ""
+// for any other kind of value.
 func BuildDigestCheck(kind string) string {
-	if digestFields[kind] == "" {
+	filter := hunt.FilterWithoutDigest(kind)
+	if filter == "" {
 		return ""
 	}
-	hasDigest := strings.Join(slices.Sorted(maps.Values(digestFields)), ":* or ") + ":*"
-	return fmt.Sprintf("event.dataset:=%s (%s) -%s:* | stats by (%s) min(_time) earliest, max(_time) latest",
-		event.KindFile, hasDigest, digestFields[kind], nodeField)
+	return filter + groupByHost(logsql.Events, nil)
 }
 
 // ReadDigestCheck returns the period of a site in the rows of that query. Its times are zero if there is none.
@@ -61,7 +54,7 @@ func guessDigestKind(key fact.Key) string {
 func (s *search) checkDigests(ctx context.Context, findKind func(fact.Key) string) {
 	keysByKind := map[string][]fact.Key{}
 	for _, key := range s.Keys {
-		if kind := findKind(key); key.Kind == fact.Digest && digestFields[kind] != "" {
+		if kind := findKind(key); key.Kind == fact.Digest && BuildDigestCheck(kind) != "" {
 			keysByKind[kind] = append(keysByKind[kind], key)
 		}
 	}

@@ -175,6 +175,10 @@ func (te Text) Details(d threatintel.Details) (out string) {
 	if len(d.Sightings) > 0 {
 		firstSeen = te.Sprintf("first seen %d days ago", time.Since(d.Sightings[0].First)/claim.Day)
 	}
+	inPart := ""
+	if len(d.PartlySearchedSites) > 0 {
+		inPart = te.Line("searched in part, because they lack events or digests: %s", strings.Join(d.PartlySearchedSites, " "))
+	}
 	return out +
 		"\n" +
 		// SearchedSites lists the sites that have searched their stored events for the indicator. A sighting sums up
@@ -182,6 +186,7 @@ func (te Text) Details(d threatintel.Details) (out string) {
 		// became known.
 		te.Line("%s; stored events were searched at: %s", firstSeen,
 			cmp.Or(strings.Join(d.SearchedSites, " "), te.T("no site"))) +
+		inPart +
 		table(te, d.Sightings, []string{"site", "first", "last", "stored", "hits", "today"},
 			func(s threatintel.Sighting) []any {
 				return []any{

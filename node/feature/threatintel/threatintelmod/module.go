@@ -124,6 +124,7 @@ func (m *Module) open(h *module.Host) (err error) {
 	cfg.HostsBelow = func() []string { return m.registeredHosts(true) }
 	if m.events.Store != nil {
 		cfg.Events = m.events.Store
+		cfg.MayHaveGaps = m.events.MayHaveGaps
 	}
 	m.Service, err = threatintel.Open(cfg)
 	if err != nil {

@@ -23,8 +23,11 @@ const { t } = useI18n()
 const { codes, scope } = useScope()
 const asTable = ref(false)
 const sightings = computed(() => indicator.sightings ?? [])
+const inPart = computed(() => indicator.hunted_in_part ?? [])
 /** The sites in scope that have not searched their stored events. `hunted` lists those that have. */
-const unsearched = computed(() => codes.value.filter((code) => !indicator.hunted?.includes(code)).map(nameOf))
+const unsearched = computed(() =>
+  codes.value.filter((code) => !indicator.hunted?.includes(code) && !inPart.value.includes(code)).map(nameOf),
+)
 /**
  * The first four sightings, the latest match if it is over a minute later, and the time at which a block list that
  * covers the indicator was issued. `blocks` holds the lines of such lists, and only the first is shown.
@@ -80,7 +83,10 @@ const columns = computed(() => [
     <p v-else-if="unsearched.length" class="note warn">
       {{ t('intel.unsearched', { sites: formatNames(unsearched) }) }}
     </p>
-    <p v-else class="note">{{ t('intel.searched', { n: codes.length }) }}</p>
+    <p v-else-if="!inPart.length" class="note">{{ t('intel.searched', { n: codes.length }) }}</p>
+    <p v-if="inPart.length" class="note warn">
+      {{ t('intel.searched_in_part', { sites: formatNames(inPart.map((code) => nameOf(code))) }) }}
+    </p>
     <HuntPanel
       v-if="indicator.search"
       :title="t('retro_hunt.title')"

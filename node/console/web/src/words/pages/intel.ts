@@ -159,6 +159,10 @@ export default {
     as_table: ['表格', 'Table'],
     searched: ['{n} 个站点都回查过已存的流量和日志。', 'Stored traffic and logs were searched at every site ({n}).'],
     unsearched: ['{sites}尚未回查已存的记录。', 'Stored events have not been searched at: {sites}.'],
+    searched_in_part: [
+      '{sites}缺少事件或摘要，仅回查了部分记录。',
+      'Searched in part, because they lack events or digests: {sites}.',
+    ],
     not_searchable: ['这一种不回查已存的记录。', 'Stored events are not searched for this type of indicator.'],
     block: {
       title: ['封禁', 'Block'],
