@@ -22,7 +22,7 @@ import (
 // ActRequest names each value, so that an approver sees what is blocked.
 type ActRequest struct {
 	Values        []string      `json:"values" maxItems:"2000" doc:"the values that are ticked, as the record shows them"`
-	Days          int           `json:"days,omitempty" minimum:"0" maximum:"180" doc:"searched before the notice was saved; absent: all that is kept"`
+	Days          int           `json:"days,omitempty" minimum:"0" maximum:"180" doc:"searched before it was saved; absent: all kept"`
 	BlockDuration time.Duration `json:"block_for_ns,omitempty" minimum:"0" doc:"of the block at all sites; absent: no block"`
 	ShouldWatch   bool          `json:"watch,omitempty" doc:"enter the values as indicators at all sites"`
 }

@@ -318,7 +318,9 @@ func (f *follower) storeRecent(
 	var results []result
 	for _, site := range slices.Sorted(maps.Keys(found)) {
 		at := found[site]
-		results = append(results, result{Decision: s.record.decision.At, Site: site, Hits: at.Sightings, IsLowerBound: at.IsLowerBound})
+		results = append(results, result{
+			Decision: s.record.decision.At, Site: site, Hits: at.Sightings, IsLowerBound: at.IsLowerBound,
+		})
 		if !at.IsFinal || s.record.findSite(site).answer.lacksAny(at.Omissions) {
 			s.addRetry(site)
 		}

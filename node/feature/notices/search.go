@@ -128,7 +128,9 @@ func (svc *Service) askForDays(ctx context.Context, request prevalence.Request, 
 }
 
 // searchRecent looks for new hits in the whole tree. It returns the answers for each notice.
-func (svc *Service) searchRecent(ctx context.Context, b batch, sites []api.TopologySite) []map[identity.Site]*prevalence.SiteSightings {
+func (svc *Service) searchRecent(
+	ctx context.Context, b batch, sites []api.TopologySite,
+) []map[identity.Site]*prevalence.SiteSightings {
 	request := b.newRequest("subtree", treeDeadline)
 	request.Since = timeutil.Later(request.Since, time.Now().Add(-recentWindow))
 	return prevalence.FindSightings(ctx, svc.cfg.Query, request, b.listValues(), listCodes(sites))

@@ -77,7 +77,9 @@ func TestAnOpenNoticeOfTheLastReleaseIsSearchedAgainInFull(t *testing.T) {
 func TestADigestThatWasNotComputedIsNotCalledAbsent(t *testing.T) {
 	sha1 := testDigest[:40]
 	runAtSite(t, func(_ *testing.T, s *testSite) {
-		download := []string{"store", logsql.Events, "kind", "fileinfo", "source.ip", "10.1.1.7", "file.hash.sha256", strings.Repeat("ab", 32)}
+		download := []string{
+			"store", logsql.Events, "kind", "fileinfo", "source.ip", "10.1.1.7", "file.hash.sha256", strings.Repeat("ab", 32),
+		}
 		s.addEvent(countyA, 3*day, download...)
 		s.addEvent(countyA, day, append(download, "file.hash.sha1", strings.Repeat("ab", 20))...)
 		s.addEvent(countyB, day, append(download, "file.hash.sha1", strings.Repeat("ab", 20))...)
@@ -118,7 +120,8 @@ func TestAHitNamesWhatTheHostHasMet(t *testing.T) {
 				number := s.handle(c.text, ActRequest{})
 				s.checkReply(number, "|10.1.1.7|"+c.want+"|")
 				r := must(s.readRecord(t.Context(), officer, number))
-				if text := r.draftTicket(countyA, groupByHost(countyA, r.listHits(countyA))).Text; !strings.Contains(text, "命中 "+c.want+"。") {
+				text := r.describeHosts(groupByHost(countyA, r.listHits(countyA)))
+				if !strings.Contains(text, "命中 "+c.want+"。") {
 					t.Errorf("got the ticket %s, want 命中 %s", text, c.want)
 				}
 			})

@@ -184,7 +184,7 @@ func TestDamageToEachFileOfOneNode(t *testing.T) {
 			for _, way := range damageWays {
 				if !s.damageSkips(name) {
 					copyDisk(s.t, whole, n.cfg.Data)
-					n.damageCase(name, way, "observations", "intelligence", "baseline", "journal", "manifest")
+					n.damageCase(name, way, "observations", "intelligence", "baseline", "journal", "manifest", "gaps")
 				}
 			}
 		}
@@ -206,7 +206,7 @@ func TestDamageToEachFileOfOneOfThreeNodes(t *testing.T) {
 							path.Ext(o) == path.Ext(name)
 				})
 				if i >= 0 && !s.damageSkips(name) {
-					n.damageCase(now[i], way, "baseline", "journal", "manifest")
+					n.damageCase(now[i], way, "baseline", "journal", "manifest", "gaps")
 				}
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/site/sitehealth"
+	"fengsui/node/storage/datadir"
 	"fengsui/node/storage/eventstore/counts"
 	"fengsui/node/storage/eventstore/gaps"
 	"fengsui/node/storage/format"
@@ -66,15 +67,27 @@ func (m *Module) openGaps() (err error) {
 	m.dropped, err = gaps.Open(filepath.Join(m.Config.Data, format.GapsDir))
 	if errors.Is(err, gaps.ErrDamaged) {
 		m.Log.Error("searches of the time until now are partial", "error", err)
-		for _, class := range searchedClasses() {
-			m.dropped.Add(query.Gap{Store: storeClasses()[class], From: time.Unix(0, 0), Until: time.Now()})
+		m.doubtAllUntil(time.Now())
+	} else if err != nil {
+		return err
+	}
+	for _, loss := range m.Inventory.Losses() {
+		if loss.File == format.GapsDir+"/"+gaps.FileName && loss.Problem == datadir.Deleted {
+			m.doubtAllUntil(loss.Found)
 		}
-		err = nil
 	}
 	if m.Config.Store.IsExternal() {
-		m.sharedGaps = lwwstore.NewCollection[[]query.Gap](m.Observations, lwwstore.Options{Name: "store-gaps", MaxKeysPerOrigin: 128})
+		options := lwwstore.Options{Name: "store-gaps", MaxKeysPerOrigin: 128}
+		m.sharedGaps = lwwstore.NewCollection[[]query.Gap](m.Observations, options)
 	}
-	return err
+	return nil
+}
+
+// doubtAllUntil stands in for a list of gaps that is lost.
+func (m *Module) doubtAllUntil(until time.Time) {
+	for _, class := range searchedClasses() {
+		m.dropped.Add(query.Gap{Store: storeClasses()[class], From: time.Unix(0, 0), Until: until})
+	}
 }
 
 // describeEventGap returns the gap that one event leaves, at the time under which it would have been stored.
@@ -123,7 +136,8 @@ type pumpLosses struct{ module *Module }
 // RecordMissed implements eventstore.Losses.
 func (l pumpLosses) RecordMissed(class event.Class, since time.Time, next, n uint64) {
 	if now := time.Now(); slices.Contains(searchedClasses(), class) {
-		l.module.dropped.AddOnce(query.Gap{Store: storeClasses()[class], From: timeutil.Earlier(since, now), Until: now, Events: n}, next)
+		gap := query.Gap{Store: storeClasses()[class], From: timeutil.Earlier(since, now), Until: now, Events: n}
+		l.module.dropped.AddOnce(gap, next)
 	}
 }
 
@@ -244,7 +258,9 @@ func (m *Module) shareGaps(ctx context.Context) {
 		isKnown = false
 		return m.sharedGaps.Put(m.Config.Node, own)
 	}
-	m.Jobs.Run(ctx, background.Job{Name: "share the gaps of the store", Pass: background.Every(shareGapsInterval, share), EveryNode: true})
+	m.Jobs.Run(ctx, background.Job{
+		Name: "share the gaps of the store", Pass: background.Every(shareGapsInterval, share), EveryNode: true,
+	})
 }
 
 func isSameGap(a, b query.Gap) bool {

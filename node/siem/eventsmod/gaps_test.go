@@ -64,7 +64,8 @@ func TestDroppedEventsAreAGapAtTheirOwnTimeUntilTheyWouldExpire(t *testing.T) {
 			t.Fatalf("got the problems %v, want one", problems)
 		}
 		tree := api.TopologySite{Link: "online"}
-		tree.Health.Problems = []api.SiteProblem{{ID: sitehealth.Dropped, HealthCode: api.HealthCode{Code: string(sitehealth.EventsDropped)}}}
+		code := api.HealthCode{Code: string(sitehealth.EventsDropped)}
+		tree.Health.Problems = []api.SiteProblem{{ID: sitehealth.Dropped, HealthCode: code}}
 		if remedy := sitehealth.ListActions(tree, time.Now())[0].Remedy.EN; remedy[:31] != "free or enlarge the data volume" {
 			t.Errorf("got the advice %q, want one about the disk", remedy)
 		}
@@ -78,6 +79,17 @@ func TestDroppedEventsAreAGapAtTheirOwnTimeUntilTheyWouldExpire(t *testing.T) {
 		checkGaps(t, m, event.ClassTraffic, "")
 		<-time.After(m.Store.Retention(event.ClassLog) + day)
 		checkGaps(t, m, event.ClassLog, "")
+	})
+}
+
+func TestADamagedListMakesTheWholePastAGap(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dir := t.TempDir()
+		path := filepath.Join(dir, "gaps", "periods")
+		if err := errors.Join(os.Mkdir(filepath.Dir(path), 0o700), os.WriteFile(path, []byte("damaged"), 0o600)); err != nil {
+			t.Fatal(err)
+		}
+		checkGaps(t, openWithoutEngines(t, dir), event.ClassTraffic, "1999-07-01 00:00:00 to 2000-01-01 00:00:00: 0; ")
 	})
 }
 

@@ -41,6 +41,7 @@ const (
 	kindJournal       = "journal"
 	kindManifest      = "manifest"
 	kindStore         = "store"
+	kindGaps          = "gaps"
 	kindPosition      = "position"
 	kindBaseline      = "baseline"
 	kindEvidence      = "evidence"
@@ -229,6 +230,7 @@ func eventKinds(cfg *config.Config) []datadir.Kind {
 			CheckedRarely: true,
 			Expired:       func(name string) bool { return dayExpired(cfg, name) },
 		},
+		{Name: kindGaps, Patterns: globs("gaps/periods"), CheckedRarely: true, KeepInPlace: true},
 
 		{
 			Name:          kindEvidence,
@@ -282,7 +284,7 @@ func cacheKinds() []datadir.Kind {
 			Harmless: true, Valid: isText,
 		},
 		{Name: kindCache, Patterns: globs("backups.json", clockguard.FileName), Harmless: true, Valid: json.Valid},
-		{Name: kindCache, Patterns: globs("store/*/counts/*.json"), Harmless: true, Valid: json.Valid},
+		{Name: kindCache, Patterns: globs("store/*/counts/*.json", "gaps/*/counts/*.json"), Harmless: true, Valid: json.Valid},
 		// This file counts the records that are only in memory, because the disk is too full to spool them.
 		{Name: kindCache, Patterns: globs("spool/exposed"), Harmless: true},
 	}

@@ -63,6 +63,10 @@ func lossTexts(kind string) (lost, remedy api.Wording) {
 			"用 fengsui store restore 从事件存储的备份恢复",
 			"bring them back from a backup of the store with fengsui store restore",
 		},
+		kindGaps: {
+			"丢弃过事件的时段", "the periods of which events were dropped",
+			"若已无法读出，涉及此前时间的检索均标为不完整", "if it cannot be read, all searches of the time before are partial",
+		},
 		kindPosition: {
 			"日志输入或转发的读取位置", "the read position of a log input or of forwarding",
 			"读取会重新开始；请检查这段时间的事件是否重复或缺失", "reading begins anew: check the events of that time for repeats and gaps",

@@ -35,7 +35,7 @@ type Sighting struct {
 	First     time.Time `json:"first,omitzero"`
 	Last      time.Time `json:"last,omitzero"`
 
-	Met string `json:"met,omitempty" doc:"for a link or a value with a port: the value, or only its server, with the ports that were used"`
+	Met string `json:"met,omitempty" doc:"for a link or a value with a port: that, or its server and the ports used"`
 }
 
 // SiteSightings is the answer of one site to [FindSightings].
@@ -50,7 +50,7 @@ type SiteSightings struct {
 // Omission is a period in which a search could not see everything. Its JSON is a storage format.
 type Omission struct {
 	api.StoreGap
-	Digest string `json:"digest,omitempty" doc:"no event is lost, but the files of the period lack this digest: md5, sha1, sha256 or sm3"`
+	Digest string `json:"digest,omitempty" doc:"nothing is lost, but files of the period lack this digest, such as sha1"`
 }
 
 // FindSightings searches the sites once for the values of several notices, and returns the answers for each. The values

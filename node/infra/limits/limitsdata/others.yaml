@@ -139,6 +139,10 @@ fixed_files:
   when_reached:
     en: Those of a removed input are deleted once the node has run for so long without it. Added again after that, it begins anew. Those of a configured input always stay, and so do those that no input has used since an upgrade from a release without this limit.
     zh: 输入删除后，节点累计运行满此时长即删除其位置文件；此后再添加该输入会重新开始读取。已配置的输入的位置始终保留；从没有此上限的版本升级后未被任何输入用过的文件也会保留。
+- what: {en: periods of which a node has dropped events, zh: 节点丢弃过事件的时段}
+  default: {count: 200, source: node/storage/eventstore/gaps.MaxGaps}
+  files: [gaps]
+  when_reached: {en: "The closest periods are joined, so that more searches are partial.", zh: 合并最接近的时段，因此更多检索会标为不完整。}
 - what: {en: "configuration, keys and bookkeeping", zh: 配置、密钥和管理信息}
   default: {en: none, zh: 无}
   files: [fengsui.yaml, settings.json, settings.d, node.key, node.crt, trust.pem, data.key, site.key.sealed, recovery.pub, member.json, nodes.json, known-addresses, backups.json, clock.json, new-site, site-level, site-upgraded, format, starts, lock, inventory, spare, fengsui.sock]

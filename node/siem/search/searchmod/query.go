@@ -125,7 +125,7 @@ func incompleteError(r *api.QueryResult) error {
 	}
 	if r.HasSearchedAllHeld() {
 		first := r.Sites[slices.IndexFunc(r.Sites, func(s api.SiteAnswer) bool { return len(s.Gaps) > 0 })]
-		hint = fmt.Sprintf("asking again finds no more, because at %s %s", first.Site, first.Reason)
+		hint = fmt.Sprintf("asking again finds no more, because at %s %v", first.Site, first.Reason)
 	}
 	return api.Problemf(api.CodeIncomplete, hint, "the answer is partial: %d of %d sites did not answer in full (%s)",
 		len(missing), len(r.Sites), strings.Join(missing[:min(len(missing), namedMax)], ", "))

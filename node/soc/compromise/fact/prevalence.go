@@ -35,7 +35,7 @@ type Prevalence struct {
 	Matches     []HostMatch     `json:"matches,omitempty" doc:"the hosts of a rare fact at this site and below, the earliest first"`
 	Pending     []identity.Site `json:"pending,omitempty" doc:"sites that are searched as soon as they can answer"`
 	NotSearched []identity.Site `json:"not_searched,omitempty" doc:"sites that refuse the search, or cannot be asked"`
-	Partial     []identity.Site `json:"partial,omitempty" doc:"sites that have lost events of that time, or have not computed this kind of digest"`
+	Partial     []identity.Site `json:"partial,omitempty" doc:"sites that lack events of that time, or this kind of digest"`
 
 	MissingSites int `json:"missing_sites,omitempty" doc:"counts all three kinds, also those that are not below this site"`
 }

@@ -26,6 +26,8 @@ import (
 )
 
 const (
+	// FileName is the name of the list in its directory.
+	FileName = "periods"
 	// MaxGaps limits the list. Beyond it the closest gaps are joined, so that none is ever forgotten.
 	MaxGaps = 200
 	// A slot has the length and the checksum of its JSON, and then that.
@@ -57,7 +59,7 @@ type Log struct {
 
 // Open reads the list in dir. With ErrDamaged it returns an empty list too.
 func Open(dir string) (*Log, error) {
-	l := &Log{path: filepath.Join(dir, "periods"), changed: make(chan struct{}, 1)}
+	l := &Log{path: filepath.Join(dir, FileName), changed: make(chan struct{}, 1)}
 	l.contents.RecordedBefore = map[string]uint64{}
 	file, err := os.ReadFile(l.path)
 	if errors.Is(err, fs.ErrNotExist) {

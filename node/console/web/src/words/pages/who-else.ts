@@ -14,7 +14,10 @@ export default {
     show_all: ['显示全部 {n} 台', 'Show all {n}'],
     pending: ['尚未应答，恢复后自动补查：{sites}', 'Searched as soon as they answer: {sites}'],
     not_searched: ['无法从本站回查：{sites}', 'Cannot be searched from here: {sites}'],
-    partial: ['缺少事件或摘要，仅回查了部分记录：{sites}', 'Searched in part, because they lack events or digests: {sites}'],
+    partial: [
+      '缺少事件或摘要，仅回查了部分记录：{sites}',
+      'Searched in part, because they lack events or digests: {sites}',
+    ],
     others_missing: ['另有 {n} 个站点未回查', 'Other sites that were not searched: {n}'],
     exclusion: {
       shared_service: ['未回查：公共服务或受保护的地址', 'Not searched: a shared or protected service'],
