@@ -12,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/cascade/wire"
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking/blockingmod"
 	"fengsui/node/siem/records/recordsmod"
@@ -379,7 +380,7 @@ func TestBadRequestsAreRefusedWithACode(t *testing.T) {
 	bad("no name", api.CodeBadRequest, err)
 	_, err = c.Alerts(ctx, api.AlertFilter{Limit: 1001})
 	bad("limit", api.CodeBadRequest, err)
-	_, err = c.Alerts(ctx, api.AlertFilter{Expr: strings.Repeat("a", 4097)})
+	_, err = c.Alerts(ctx, api.AlertFilter{Expr: strings.Repeat("a", wire.QueryExprBytesMax+1)})
 	bad("long expression", api.CodeBadRequest, err)
 	_, err = c.Query(ctx, api.QueryRequest{Deadline: time.Hour})
 	bad("deadline", api.CodeBadRequest, err)
