@@ -196,3 +196,28 @@ func TestGossipTransport(t *testing.T) {
 		t.Error(err)
 	}
 }
+
+func TestRaftLayerSendsNothingToARefusedNode(t *testing.T) {
+	ca := linktest.Root(t, "440000")
+	layer := start(t, ca.Node(t, "n1"), linktest.Verify(ca)).RaftLayer()
+	other := start(t, ca.Node(t, "n2"), linktest.Verify(ca))
+	other.RaftLayer()
+	address := raft.ServerAddress("n2@" + other.Advertise())
+	var refusal error
+	layer.CheckNode = func(string) error { return refusal }
+
+	conn, err := layer.Dial(address, 3*time.Second)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() { _ = conn.Close() }()
+	if _, err := conn.Write([]byte("entry")); err != nil {
+		t.Fatal(err)
+	}
+
+	refusal = errors.New("too old")
+	_, err = conn.Write([]byte("entry"))
+	wantError(t, err, refusal)
+	_, err = layer.Dial(address, 3*time.Second)
+	wantError(t, err, refusal)
+}

@@ -16,6 +16,9 @@ import (
 // RaftLayer implements raft.StreamLayer with streams of KindRaft between the nodes of this node's site. Incoming
 // streams are authorized by Config.Admit. Dial checks that the peer has the requested identity.
 type RaftLayer struct {
+	// CheckNode, if set before the first Dial, returns an error for a node to which nothing may be sent.
+	CheckNode func(node string) error
+
 	t       *Transport
 	site    identity.Site
 	streams chan net.Conn
@@ -77,6 +80,9 @@ func (l *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 	if !named || node == "" || addr == "" {
 		return nil, fmt.Errorf("raft server %q: want name@host:port", address)
 	}
+	if err := l.checkNode(node); err != nil {
+		return nil, err
+	}
 	target := Target{Addr: addr, Site: l.site, Node: node}
 	if timeout <= 0 {
 		timeout = authTimeout
@@ -87,7 +93,28 @@ func (l *RaftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net
 	if err != nil {
 		return nil, err // avoids a non-nil net.Conn that holds a nil *Stream
 	}
-	return s, nil
+	return raftStream{Stream: s, layer: l, node: node}, nil
+}
+
+func (l *RaftLayer) checkNode(node string) error {
+	if l.CheckNode == nil {
+		return nil
+	}
+	return l.CheckNode(node)
+}
+
+// raftStream checks its node again at each write, because Raft keeps its streams open.
+type raftStream struct {
+	*Stream
+	layer *RaftLayer
+	node  string
+}
+
+func (s raftStream) Write(b []byte) (int, error) {
+	if err := s.layer.checkNode(s.node); err != nil {
+		return 0, err
+	}
+	return s.Stream.Write(b)
 }
 
 // Close makes Accept return an error that unwraps to net.ErrClosed. Streams that Raft already has stay open.

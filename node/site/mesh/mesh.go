@@ -113,7 +113,8 @@ func (m *Mesh) openComponents() error {
 
 // openCluster opens this node's Raft instance. The first node of a site bootstraps the cluster.
 func (m *Mesh) openCluster() (*cluster.Cluster, error) {
-	layer := raftLayer{RaftLayer: m.Link.RaftLayer(), mesh: m}
+	layer := m.Link.RaftLayer()
+	layer.CheckNode = func(node string) error { return m.checkNodeRelease(node, link.KindRaft) }
 	cfg := cluster.Config{
 		Node:         m.Cred.Member.Node,
 		Dir:          filepath.Join(m.Config.Data, format.RaftDir),

@@ -4,12 +4,7 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"net"
 	"slices"
-	"strings"
-	"time"
-
-	"github.com/hashicorp/raft"
 
 	"fengsui/cascade/register"
 	"fengsui/federation/cluster"
@@ -113,37 +108,4 @@ func (m *Mesh) CheckNewcomerRelease(ctx context.Context, node string) error {
 		case <-changed:
 		}
 	}
-}
-
-// raftLayer keeps Raft from sending to a node that is too old.
-type raftLayer struct {
-	*link.RaftLayer
-	mesh *Mesh
-}
-
-// Dial implements raft.StreamLayer.
-func (l raftLayer) Dial(address raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	node, _, _ := strings.Cut(string(address), "@")
-	if err := l.mesh.checkNodeRelease(node, link.KindRaft); err != nil {
-		return nil, err
-	}
-	conn, err := l.RaftLayer.Dial(address, timeout)
-	if err != nil {
-		return nil, err
-	}
-	return raftConn{Conn: conn, mesh: l.mesh, node: node}, nil
-}
-
-// raftConn checks the release again at each write, because Raft may have dialled before the node was heard.
-type raftConn struct {
-	net.Conn
-	mesh *Mesh
-	node string
-}
-
-func (c raftConn) Write(b []byte) (int, error) {
-	if err := c.mesh.checkNodeRelease(c.node, link.KindRaft); err != nil {
-		return 0, err
-	}
-	return c.Conn.Write(b)
 }
