@@ -29,13 +29,18 @@ var (
 	hasWords   = regexp.MustCompile(`(^|[^%a-zA-Z])[a-zA-Z]{2}`)
 )
 
+// isProgram makes an exception for the package attest, which only ends like the packages that serve tests.
+func isProgram(path string) bool {
+	return !notProgram.MatchString(strings.TrimPrefix(path, "cascade/attest/"))
+}
+
 var readSource = sync.OnceValues(func() (source, error) {
 	s, files, tree := source{map[string]bool{}, map[string]string{}}, token.NewFileSet(), os.DirFS(root)
 	return s, fs.WalkDir(tree, ".", func(path string, d fs.DirEntry, err error) error {
-		if err == nil && d.IsDir() && path != "." && notProgram.MatchString(path+"/") {
+		if err == nil && d.IsDir() && path != "." && !isProgram(path+"/") {
 			return fs.SkipDir
 		}
-		if err != nil || !strings.HasSuffix(path, ".go") || notProgram.MatchString(path) {
+		if err != nil || !strings.HasSuffix(path, ".go") || !isProgram(path) {
 			return err
 		}
 		text, err := fs.ReadFile(tree, path)
