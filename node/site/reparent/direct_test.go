@@ -23,14 +23,13 @@ func viewOf(doc *topology.Document, reports []register.Report) api.TopologySite 
 
 func TestOnlyCountiesThatCanUseADirectRouteGetOne(t *testing.T) {
 	byFiles, probe := heard("440103", "440100"), heard("440104", "440100")
-	withoutTopology, previousRelease := heard("440105", "440100"), heard("440111", "440100")
+	withoutTopology := heard("440105", "440100")
 	byFiles.Health = register.EncodeHealth(&wire.SiteHealth{Carrier: api.CarrierFiles})
 	probe.Probe = true
 	withoutTopology.Certified = 0
-	previousRelease.Version = "0.5.0"
 	reports := []register.Report{
 		heard("440100", "440000"), heard("440106", "440100"), heard("440112", "440100"), heard("440303", "440000"),
-		heard("44010001", "440100"), byFiles, probe, withoutTopology, previousRelease,
+		heard("44010001", "440100"), byFiles, probe, withoutTopology, heard("440111", "440100"),
 	}
 	d := draftOf(nil, reports...)
 	if err := d.applyOrder(topology.Order{Verb: topology.BackUp, Site: "440112"}); err != nil {
@@ -51,7 +50,7 @@ func TestOnlyCountiesThatCanUseADirectRouteGetOne(t *testing.T) {
 	for site, problems := range ListUntestedRoutes(viewOf(granted, reports)) {
 		codes[site] = problems[0].Code
 	}
-	const want = "map[440105:direct_route.unauthorised 440111:direct_route.untested 440112:direct_route.unauthorised]"
+	const want = "map[440105:direct_route.unauthorised 440112:direct_route.unauthorised]"
 	if got := fmt.Sprint(codes); got != want {
 		t.Errorf("ListUntestedRoutes() = %s, want %s", got, want)
 	}

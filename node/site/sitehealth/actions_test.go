@@ -21,26 +21,25 @@ func summarizeActions(actions []api.SiteAction) (rows []string) {
 	return rows
 }
 
-// newLegacyProblem returns a problem as release 0.5.0 sends it.
-func newLegacyProblem(id, level, node, detail string) *wire.SiteProblem {
-	return &wire.SiteProblem{Id: id, Level: level, Node: node, Detail: detail}
+func newCodedProblem(id, level, node string, code Code) *wire.SiteProblem {
+	return &wire.SiteProblem{Id: id, Level: level, Node: node, Code: string(code)}
 }
 
 func TestEachCauseInAProvinceIsListedOnce(t *testing.T) {
 	now := time.Unix(1_800_000_000, 0)
 	const day = 24 * 60 * 60
-	withProblem := func(h *wire.SiteHealth, id, level, detail string, age int64) {
-		p := newLegacyProblem(id, level, "n1", detail)
+	withProblem := func(h *wire.SiteHealth, id, level string, code Code, age int64) {
+		p := newCodedProblem(id, level, "n1", code)
 		p.Since = now.Unix() - age
 		h.Problems = append(h.Problems, p)
 	}
 	faults := map[int]func(h *wire.SiteHealth){
-		1: func(h *wire.SiteHealth) { withProblem(h, "disk", api.SiteDegraded, "900 MiB free", 3*day) },
+		1: func(h *wire.SiteHealth) { withProblem(h, "disk", api.SiteDegraded, DiskLow, 3*day) },
 		2: func(h *wire.SiteHealth) {
-			withProblem(h, "disk", api.SiteDegraded, "10 MiB free", day)
-			withProblem(h, Ledger, api.SiteStuck, DiskFull, 60)
+			withProblem(h, "disk", api.SiteDegraded, DiskLow, day)
+			withProblem(h, Ledger, api.SiteStuck, LedgerDiskFull, 60)
 		},
-		3:  func(h *wire.SiteHealth) { withProblem(h, "no_traffic", api.SiteBlind, "eth1", 60) },
+		3:  func(h *wire.SiteHealth) { withProblem(h, "no_traffic", api.SiteBlind, "", 60) },
 		4:  func(h *wire.SiteHealth) { h.LastBackup = new(int64(0)) },
 		5:  func(h *wire.SiteHealth) { h.LastBackup = new(now.Unix() - 8*day) },
 		6:  func(h *wire.SiteHealth) { h.RulesIssued = now.Unix() - 40*day },
@@ -80,23 +79,21 @@ func TestEachCauseInAProvinceIsListedOnce(t *testing.T) {
 
 func TestAFullDiskIsOneCauseButHidesNoOther(t *testing.T) {
 	for _, tc := range []struct {
-		id, detail string
-		wantRows   int
+		id       string
+		code     Code
+		wantRows int
 	}{
-		{"events", "the volume of the event store is 100 % full: give it room; nothing is deleted before its time", 1},
-		{"events", "write /var/lib/fengsui/events/1.events: no space left on device", 1},
-		{"evidence", "write /var/lib/fengsui/evidence/1: no space left on device", 1},
-		{"events", "the storage nodes have lost 2000 logs", 2},
-		{"backup", "write /mnt/backup/1: no space left on device", 2},
-		{"backup", "the last backup was not restored on trial: 8 MiB are free on the disk of /var/lib/fengsui, 1016 MiB more are needed", 1},
-		{"backup", "the planned backup has failed: 8 MiB are free on the disk of /mnt/backup, 1016 MiB more are needed", 2},
+		{"events", EventsVolumeFull, 1},
+		{"events", EventsLost, 2},
+		{"backup", BackupTrialLacksSpace, 1},
+		{"backup", BackupFailed, 2},
 	} {
 		h := well()
 		h.Problems = append(h.Problems,
-			newLegacyProblem(Ledger, api.SiteStuck, "n1", DiskFull), newLegacyProblem(tc.id, api.SiteDegraded, "n1", tc.detail))
+			newCodedProblem(Ledger, api.SiteStuck, "n1", LedgerDiskFull), newCodedProblem(tc.id, api.SiteDegraded, "n1", tc.code))
 		rows := summarizeActions(ListActions(api.TopologySite{Site: "440106", Link: "self", Health: View(h, true)}, time.Now()))
 		if len(rows) != tc.wantRows || rows[0] != "stuck disk 440106" {
-			t.Errorf("%s: %s: got the rows %q, want %d with the disk first", tc.id, tc.detail, rows, tc.wantRows)
+			t.Errorf("%s: %s: got the rows %q, want %d with the disk first", tc.id, tc.code, rows, tc.wantRows)
 		}
 	}
 }
@@ -104,7 +101,7 @@ func TestAFullDiskIsOneCauseButHidesNoOther(t *testing.T) {
 func TestAnOfflineSiteIsOneCause(t *testing.T) {
 	blind := View(Merge(well(), SingleProblem("no_source", api.SiteBlind, "n1")), false)
 	noQuorum := View(&wire.SiteHealth{Problems: []*wire.SiteProblem{
-		newLegacyProblem(Ledger, api.SiteStuck, "n1", NoQuorum), newLegacyProblem(NodeDown, api.SiteDegraded, "n2", ""),
+		newCodedProblem(Ledger, api.SiteStuck, "n1", LedgerNoQuorum), newCodedProblem(NodeDown, api.SiteDegraded, "n2", ""),
 	}}, false)
 	tree := api.TopologySite{Site: "440000", Link: "self", Children: []api.TopologySite{
 		{Site: "440100", Link: "offline", Health: blind, Children: []api.TopologySite{{Site: "440106", Link: "unknown", Health: blind}}},

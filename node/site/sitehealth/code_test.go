@@ -92,7 +92,7 @@ func TestLongArgumentsDoNotCostTheReport(t *testing.T) {
 func TestAKeyInAURLIsNeitherSentNorShown(t *testing.T) {
 	const reason = "https://soc.example.cn/k7Qx?key=k7Qx answers 500"
 	sent := encodeFirst("share", ShareFailed.Degraded("soc", reason))
-	legacy := &wire.SiteHealth{Problems: []*wire.SiteProblem{newLegacyProblem("share", api.SiteDegraded, "n1", reason)}}
+	legacy := &wire.SiteHealth{Problems: []*wire.SiteProblem{{Id: "share", Level: api.SiteDegraded, Node: "n1", Detail: reason}}}
 	for _, got := range []string{sent.String(), fmt.Sprint(View(legacy, true))} {
 		if strings.Contains(got, "k7Qx") || !strings.Contains(got, "soc.example.cn") {
 			t.Errorf("got %s, want the host without the key", got)
