@@ -119,7 +119,7 @@ func TestEvictionConverges(t *testing.T) {
 	}
 }
 
-// An earlier release keeps what is evicted, and sends it all again to a node that it takes for new.
+// A peer may keep what is evicted here, and send it all again to a node that it takes for new.
 func TestWhatIsGoneDoesNotComeBack(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		store := lwwstoretest.New(t, "440106")

@@ -1,13 +1,9 @@
 package lwwstore
 
 import (
-	"context"
 	"fmt"
-	"io"
-	"net"
 	"path/filepath"
 	"testing"
-	"testing/synctest"
 
 	"github.com/klauspost/compress/s2"
 
@@ -79,29 +75,4 @@ func TestAHeldRowGainsItsProofAndIsPassedOnAgain(t *testing.T) {
 			t.Errorf("write %d: %v is passed on, the watcher was told %d times, %v", i, list, told, err)
 		}
 	}
-}
-
-func TestAnEarlierReleaseGetsPagesWithoutProofs(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		s, e := openProvince(t), score("440304")
-		e.proof = []byte("proof")
-		near, far := net.Pipe()
-		ctx, cancel := context.WithCancel(t.Context())
-		defer cancel()
-		err := s.write([]entry{e}, &peerCursor{peer: "p"})
-		go func() { _ = s.push(ctx, near, true) }()
-		if err == nil {
-			_, err = io.ReadFull(far, make([]byte, 16))
-		}
-		var list []entry
-		for last := uint64(0); err == nil && len(list) == 0; { // as that release serves
-			if _, err = far.Write(encodeUint64(last)); err == nil {
-				list, last, err = readPage(far)
-			}
-		}
-		go func() { synctest.Wait(); cancel() }()
-		if rest, _ := io.ReadAll(far); err != nil || len(list) != 1 || len(rest) > 0 {
-			t.Errorf("it got %v and then %q, %v", list, rest, err)
-		}
-	})
 }

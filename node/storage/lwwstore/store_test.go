@@ -190,13 +190,29 @@ func (recording) Close() error                 { return nil }
 // bring is a session of one page, made by hand: one value for places that are written shelf/origin/key.
 func bring(t *testing.T, to *lwwstore.Store, from identity.Site, at int64, value string, places ...string) error {
 	order, packed := binary.BigEndian, s2.Encode(nil, []byte(value))
-	said := order.AppendUint16(make([]byte, 16+8), uint16(len(places)))
+	said := order.AppendUint64(openSession(), 0)
+	said = order.AppendUint16(said, uint16(len(places)))
 	for _, p := range places {
 		said = order.AppendUint32(append(order.AppendUint64(said, uint64(at)), 1), uint32(len(p)))
 		said = append(append(order.AppendUint32(said, uint32(len(packed))), strings.ReplaceAll(p, "/", "\x00")...),
 			packed...)
 	}
+	said = append(said, make([]byte, 2+len(places))...) // no chains, and an empty proof for each entry
 	return to.Serve(t.Context(), recording{said: bytes.NewReader(said)}, identity.Peer{Site: from})
+}
+
+// openSession returns the ID of a sender's file, and its opening page.
+func openSession() []byte {
+	said := binary.BigEndian.AppendUint64(make([]byte, 16), math.MaxUint64)
+	return append(said, 0, 0)
+}
+
+func TestASenderThatAnnouncesNoProofsIsRefused(t *testing.T) {
+	firstPage := make([]byte, 16+8+2)
+	err := lwwstoretest.New(t, "440100").Serve(t.Context(), recording{said: bytes.NewReader(firstPage)}, identity.Peer{Site: "440106"})
+	if err == nil || !strings.Contains(err.Error(), "without their signatures") {
+		t.Errorf("got %v, want a refusal", err)
+	}
 }
 
 func TestACountyTakesOnlyItsOwnRoom(t *testing.T) {
@@ -274,8 +290,8 @@ func TestAFormerParentSpeaksNoMore(t *testing.T) {
 }
 
 func FuzzServe(f *testing.F) {
-	f.Add([]byte("a file's 16-b ID" + "00000001\x00\x01" + "00000001\x01\x00\x00\x00\x0f\x00\x00\x00\x05" +
-		"scores\x00440106\x00a" + "\x03\x08\"x\""))
+	f.Add(append(openSession(), "00000001\x00\x01"+"00000001\x01\x00\x00\x00\x0f\x00\x00\x00\x05"+
+		"scores\x00440106\x00a"+"\x03\x08\"x\""+"\x00\x00\x00"...))
 	city := lwwstoretest.New(f, "440100")
 	f.Fuzz(func(t *testing.T, said []byte) {
 		_ = city.Serve(t.Context(), recording{said: bytes.NewReader(said)}, identity.Peer{Site: "440106"})
