@@ -36,10 +36,11 @@ const (
 // under load from other tests their sites consider each other dead.
 var exclusivePackages = []string{"fengsui/node/cli/demo"}
 
-// slowPackages take many times longer than any other. They start first, so that no core is idle while they finish.
+// slowPackages take many times longer than any other. They run before the rest, because most integration tests run one
+// after another: on a share of one core they would reach the timeout.
 var slowPackages = []string{
 	"fengsui/node/internal/integration", "fengsui/node/cli", "fengsui/federation/cluster", "fengsui/cascade/journal",
-	"fengsui/federation/link",
+	"fengsui/federation/link", "fengsui/node/feature/machinecheck/filecheck",
 }
 
 // runner holds the options for calling go test.
@@ -278,28 +279,29 @@ func selectTests(tests []testID) (packages []string, pattern string) {
 	return slices.Compact(slices.Sorted(slices.Values(packages))), strings.Join(names, "|")
 }
 
-// run tests the packages in parallel, and then those that must run alone.
+// run tests the slow packages, then the others in parallel, and then those that must run alone.
 func (r runner) run(res *results, race bool, packages []string, flags ...string) error {
-	// Each group is one call of go test. The first group holds all packages that may run together.
-	groups := [][]string{nil}
+	// Each group is one call of go test.
+	var slow, others []string
+	var exclusive [][]string
 	first := slowPackages
 	if r.quick {
 		first = nil // The caller's order gives an early first result.
 	}
 	for _, p := range first {
 		if slices.Contains(packages, p) {
-			groups[0] = append(groups[0], p)
+			slow = append(slow, p)
 		}
 	}
 	for _, p := range packages {
 		switch {
 		case (r.system || race) && slices.Contains(exclusivePackages, p):
-			groups = append(groups, []string{p})
+			exclusive = append(exclusive, []string{p})
 		case !slices.Contains(first, p):
-			groups[0] = append(groups[0], p)
+			others = append(others, p)
 		}
 	}
-	for _, group := range groups {
+	for _, group := range append([][]string{slow, others}, exclusive...) {
 		if len(group) == 0 {
 			continue
 		}
