@@ -28,8 +28,8 @@ func benchLedgerCommand() command.Command {
 		Summary: "fill a site's ledger with alerts and measure it",
 		Help: `Starts a one-node site in a new directory below DIR (default: the system's temporary directory), generates alerts from a capture (default: the
 demo's), and commits distinct variations of them as in production: encrypted, through Raft, flushed. It then measures size, snapshot, memory, restart,
-commits while a segment is being written, and how soon a second node votes and has all data. Needs about 300 bytes of disk per record. The method is
-described in docs/benchmarks.md.
+commits while a segment is being written, and how soon a second node votes and has all data. Needs about 300 bytes of disk per record.
+The method is described in docs/benchmarks.md.
 
     fengsui bench ledger --records 100000`,
 		Run: runBenchLedger,

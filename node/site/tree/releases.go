@@ -28,7 +28,7 @@ func newParentGate() *parentGate {
 	return &parentGate{opened: opened, open: sync.OnceFunc(func() { close(opened) })}
 }
 
-// recordReply judges the parent by its levels, which only the releases below ability.Minimum leave out.
+// recordReply infers the parent's release from its levels, which only the releases below ability.Minimum leave out.
 func (g *parentGate) recordReply(reply *wire.HeartbeatReply) {
 	isTooOld := len(reply.GetLevels()) == 0
 	g.isTooOld.Store(isTooOld)

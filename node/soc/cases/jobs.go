@@ -227,7 +227,6 @@ func (c *caseState) newsJobs() (list []job) {
 	isOfficeHere := func(role string) bool { return c.isOffice(role) && c.isRoleAt(role, c.localSite) }
 	for _, e := range c.events {
 		var n *Notice
-		byProgram := e.Who == Person{}
 		byStaff := e.Unit == ""
 		byOutsider := !byStaff || e.origin() != c.localSite // a unit or another site
 		reportedToHere := e.What == reported && c.tree.Above(c.localSite, e.origin()) &&
@@ -240,8 +239,7 @@ func (c *caseState) newsJobs() (list []job) {
 		// The remaining branches do not apply to a closed case, a warning or a period. This empty branch leaves n nil,
 		// so that no notice is sent.
 		case !isOpen || c.Kind.isBroadcast():
-		// The program drafted this ticket from alerts, and it has not been assessed yet.
-		case isOwnTicket && e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil:
+		case isOwnTicket && c.opensUnassessedDraft(e):
 			n = &Notice{
 				Title:         Word{"已根据告警自动起草工单，请核实", "a ticket was drafted from alerts: verify it"},
 				ToDutyOfficer: true,
@@ -272,6 +270,12 @@ func (c *caseState) newsJobs() (list []job) {
 		return list
 	}
 	return append(list, c.stepAndTaskJobs()...)
+}
+
+// opensUnassessedDraft reports whether the program has drafted the case from alerts with e, and nobody has assessed it.
+func (c *caseState) opensUnassessedDraft(e *event) bool {
+	byProgram := e.Who == Person{}
+	return e.What == opened && byProgram && c.Source == "alert" && c.first(assessed) == nil
 }
 
 // isAnswerFromBelow reports whether an event answers a ticket that this site has sent to another.

@@ -277,13 +277,13 @@ func (e *Engine) ReadTicketAnswer(ctx context.Context, number string) (answer Ti
 	answer.IsAnswered = c.closingEvent() != nil || isReported && !c.hasUnansweredHosts()
 	// The report of the work says more than a later remark does.
 	for _, kinds := range [][]string{{Dismissed}, {fixed, retestAsked}, {Noted, retested, closed}} {
-		said := c.lastMatching(func(ev *event) bool {
+		remark := c.lastMatching(func(ev *event) bool {
 			isByPerson := ev.Who != Person{}
 			isOfKind := oneOf(ev.What, kinds...) || len(ev.HostOutcomes) > 0 && oneOf(retestAsked, kinds...)
 			return isOfKind && isByPerson && ev.origin() == c.Site && ev.Text+ev.Attrs["reason"] != ""
 		})
-		if said != nil {
-			answer.Text = cmp.Or(said.Text, said.Attrs["reason"])
+		if remark != nil {
+			answer.Text = cmp.Or(remark.Text, remark.Attrs["reason"])
 			break
 		}
 	}

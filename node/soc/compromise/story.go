@@ -212,7 +212,7 @@ func (svc *Service) HostStory(ctx context.Context, ref string, owns Owns) (HostS
 	if err != nil {
 		return HostStory{}, err
 	}
-	return svc.tellStory(ctx, snap, time.Time{} /* until */, owns)
+	return svc.loadStory(ctx, snap, time.Time{} /* until */, owns)
 }
 
 // HostStoryAt returns the story of a host as it was at a time. Its blocks and isolations are the present ones.
@@ -221,11 +221,11 @@ func (svc *Service) HostStoryAt(ctx context.Context, id ID, at time.Time) (HostS
 	if err != nil {
 		return HostStory{}, err
 	}
-	return svc.tellStory(ctx, snap, at, nil /* any host */)
+	return svc.loadStory(ctx, snap, at, nil /* any host */)
 }
 
-// tellStory leaves out the alerts that began after until, unless that is zero.
-func (svc *Service) tellStory(ctx context.Context, snap *snapshot, until time.Time, owns Owns) (HostStory, error) {
+// loadStory leaves out the alerts that began after until, unless that is zero.
+func (svc *Service) loadStory(ctx context.Context, snap *snapshot, until time.Time, owns Owns) (HostStory, error) {
 	involved, horizon, err := svc.groupsOfHost(ctx, snap)
 	if err != nil {
 		return HostStory{}, err
