@@ -71,7 +71,7 @@ func TestAnIncidentFromAlertToClosing(t *testing.T) {
 		for _, c := range must(above.ReportingStats(t.Context(), officer, Filter{})) {
 			conduct = append(conduct, fmt.Sprint(c.Who.ZH, c.OnTime, c.Late, c.Missing, c.Withheld))
 		}
-		is(t, "[档案馆0 0 3 1 县委办公室0 1 1 0 县应急指挥部0 0 1 0 县应急指挥部办公室0 0 1 0 县委网信办0 0 1 0 县政府2 0 0 0]",
+		is(t, "[档案馆0 0 4 1 县委办公室0 1 1 0 县应急指挥部0 0 1 0 县应急指挥部办公室0 0 1 0 县委网信办0 0 1 0 县政府2 0 0 0]",
 			conduct)
 		is(t, n+" 0", home.view(home.incident()).SimilarCases[0].Number, above.IgnoredEvents()+home.IgnoredEvents())
 	})

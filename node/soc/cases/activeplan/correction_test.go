@@ -19,6 +19,7 @@ func TestEarlierVersionsNeverChange(t *testing.T) {
 		"l@2":       "4f37bfb7efee",
 		"cac@1":     "5626d2e83cbd",
 		"cac@2":     "d0d5a451e323",
+		"cac@3":     "f51bb2b1d7f8",
 		"j1@3":      "6da4edd57ff8",
 		"j1@4":      "b4b9dd0d3526",
 	} {

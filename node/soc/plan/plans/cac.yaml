@@ -7,14 +7,14 @@
 # 受理渠道（待核对）：热线 12387，网站 12387.cert.org.cn。
 id: cac
 plan: 国家网络安全事件报告预案 | National reporting of network security incidents
-version: 3
+version: 4
 based_on: default@3
 take: [events, words, at_once, classes, gates, procedures, notify, texts, registers]     # 办法只管报告；处置和日常工作照默认预案
 drop: [plan-evaluation, kpi, drill-report, drill-check, prevention, holders]     # 县预案自己的
 
 roles:
   here: [网络安全工作机构 | security office]
-  units: [事发单位 | incident unit]     # 办法所称的网络运营者
+  units: [事发单位 | incident unit, 资产管理单位 | owner unit]     # 事发单位即办法所称的网络运营者
   outside:
     - 保护工作部门 | protection department
     - 本部门网信工作机构 | ministry cyberspace office
@@ -167,6 +167,8 @@ clocks:
       - {id: summary.cii,     if: {关键信息基础设施: 涉及}, to: [保护工作部门, 公安机关]}
       - {id: summary.central, if: {属于中央和国家机关或其直属单位: true}, to: 本部门网信工作机构}
       - {id: summary.other,   if: {关键信息基础设施: 不涉及, 属于中央和国家机关或其直属单位: false}, to: 省级网信部门}
+  - {id: ticket, what: 整改 | fix, after: 发出通告, from: 资产管理单位, done: {复测: {result: 通过}}, within: 3个工作日, pause: {from: 申请复测, until: 复测},
+     extend: {reason: true, by: 网络安全工作机构}, clause: D-7.3.2-b, product: 办法不管工单，时限照默认预案；等复测的时间不算}
 
 notify: {standing: 网络安全工作机构, emergency: 网络安全工作机构}
 
