@@ -99,19 +99,6 @@ func (svc *Service) ListCampaigns(scope triage.Scope) ([]Campaign, error) {
 	return list, err
 }
 
-// ListCampaignsInPeriod returns the campaigns that were found before to, and were not over before from.
-func (svc *Service) ListCampaignsInPeriod(from, to time.Time) (list []Campaign, err error) {
-	err = svc.readCampaigns("", nil /* wanted */, func(ix *index, c *campaign.Campaign) {
-		wasOpen := func(m campaign.Member) bool {
-			return !m.IsCleaned || !ix.entries[ID(m.ID)].host.verdict.closed.Before(from)
-		}
-		if c.Root.Found.Before(to) && slices.ContainsFunc(c.Members, wasOpen) {
-			list = append(list, ix.summarizeCampaign(c))
-		}
-	})
-	return list, err
-}
-
 // FindCampaign returns the campaign to which a host belongs. A host above suspect has one, even if it is alone in it.
 func (svc *Service) FindCampaign(id ID) (CampaignDetails, error) {
 	list, err := svc.FindCampaigns(id)
@@ -149,15 +136,12 @@ func (svc *Service) readCampaigns(scope triage.Scope, wanted []ID, visit func(*i
 	if err := svc.checkScope(scope); err != nil {
 		return err
 	}
-	var leads []lead.Lead
-	if svc.cfg.ListLeads != nil {
-		var err error
-		if leads, err = svc.cfg.ListLeads(); err != nil {
-			return err
-		}
+	leads, err := svc.readLeads()
+	if err != nil {
+		return err
 	}
 	return svc.read(func(ix *index) {
-		e := svc.collectEvidence(ix, scope, leads)
+		e := svc.collectEvidence(ix, scope, leads, svc.cfg.Clock.Now())
 		for _, id := range wanted {
 			e.Wanted = append(e.Wanted, ix.resolveHostID(id))
 		}
@@ -167,7 +151,14 @@ func (svc *Service) readCampaigns(scope triage.Scope, wanted []ID, visit func(*i
 	})
 }
 
-func (svc *Service) collectEvidence(ix *index, scope triage.Scope, leads []lead.Lead) campaign.Evidence {
+func (svc *Service) readLeads() ([]lead.Lead, error) {
+	if svc.cfg.ListLeads == nil {
+		return nil, nil
+	}
+	return svc.cfg.ListLeads()
+}
+
+func (svc *Service) collectEvidence(ix *index, scope triage.Scope, leads []lead.Lead, now time.Time) campaign.Evidence {
 	e := campaign.Evidence{
 		Hosts:          make([]campaign.Host, 0, len(ix.hosts)),
 		FindPrevalence: svc.findPrevalenceByOwner,
@@ -200,7 +191,6 @@ func (svc *Service) collectEvidence(ix *index, scope triage.Scope, leads []lead.
 		}
 	}
 	e.Attacks = ix.listAttacksThroughNAT(leads)
-	now := svc.cfg.Clock.Now()
 	for _, h := range ix.hosts {
 		if !svc.isVisible(h, scope) {
 			continue

@@ -103,12 +103,15 @@ func (svc *Service) identifyHost(ix *index, g *triage.Group, p party, views dire
 	return KnownHost{Address: cmp.Or(found.Address, named.Address), Name: cmp.Or(found.publicName, named.Name)}
 }
 
-// ReadFacts returns the facts of those hosts that are still listed. It is much cheaper than [Service.HostStory].
+// ReadFacts returns the facts of those hosts that are still listed. A host of [Service.ListInPeriod] has those of its
+// period. It is much cheaper than [Service.HostStory].
 func (svc *Service) ReadFacts(hosts ...Host) (map[ID][]fact.Fact, error) {
 	facts := map[ID][]fact.Fact{}
 	err := svc.read(func(ix *index) {
 		for i := range hosts {
-			if e := ix.entries[hosts[i].ID]; e != nil && svc.isVisible(e.host, "") {
+			if past := hosts[i].past; past != nil {
+				facts[hosts[i].ID] = past.listFacts()
+			} else if e := ix.entries[hosts[i].ID]; e != nil && svc.isVisible(e.host, "") {
 				facts[e.id] = e.host.listFacts()
 			}
 		}

@@ -79,6 +79,7 @@ type Host struct {
 	Derived   bool          `json:"derived,omitempty" doc:"its site keeps no verdicts, so this site has derived it from the alerts"`
 
 	publicName string // the name under which the sites above know it
+	past       *host  // set if it is described as it was in a period
 }
 
 // HostThreat is one threat on a host.

@@ -322,10 +322,7 @@ func (svc *Service) findSiteInLeads(origin identity.Site, attacker netip.Addr) i
 }
 
 func (svc *Service) listLeads() []lead.Lead {
-	if svc.cfg.ListLeads == nil {
-		return nil
-	}
-	leads, _ := svc.cfg.ListLeads() // without them, the ranges and the flows decide
+	leads, _ := svc.readLeads() // without them, the ranges and the flows decide
 	return leads
 }
 

@@ -6,6 +6,10 @@ import (
 
 	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/soc/compromise/campaign"
+	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/compromise/lead"
+	"fengsui/node/soc/compromise/trace"
 )
 
 // decisionsBefore returns the effect of the decisions that were made before a time. A later false positive counts too,
@@ -26,6 +30,12 @@ func (d *decisions) decisionsBefore(at time.Time) *decisions {
 func (f finding) cutAfter(at time.Time) finding {
 	if !f.Last.After(at) {
 		return f
+	}
+	// A finding names its newest peer, which may have come later.
+	isLater := func(t trace.Trigger) bool { return t.At.After(at) || t.Detected.After(at) }
+	earlier := slices.DeleteFunc(slices.Clone(f.Triggers), isLater)
+	if n := len(earlier); n > 0 && n < len(f.Triggers) {
+		f.Triggers, f.Peer = earlier, earlier[n-1].Peer
 	}
 	groups := f.Groups
 	f.Groups, f.Last = nil, f.First
@@ -59,6 +69,7 @@ func (ix *index) rewind(h *host, at, evidenceUntil time.Time) (*index, *host) {
 				r.Findings = append(r.Findings, f.cutAfter(evidenceUntil))
 			}
 		}
+		r.Trace = r.Trace.CutAfter(evidenceUntil)
 		copied := *e
 		copied.merged, copied.host = &r, past
 		past.entries = append(past.entries, &copied)
@@ -139,10 +150,64 @@ func (svc *Service) ListInPeriod(from, to time.Time, owns Owns) (hosts []Host, _
 		}
 		slices.SortFunc(ranks, compareRanks)
 		for _, r := range ranks {
-			hosts = append(hosts, svc.describe(r.host, views))
+			described := svc.describe(r.host, views)
+			described.past = r.host
+			hosts = append(hosts, described)
 		}
 	})
 	return hosts, err
+}
+
+// rewindAll returns an index with each host as it was in a period, and the hosts whose first evidence came later.
+func (ix *index) rewindAll(from, to time.Time) (then *index, later []*host) {
+	then = &index{entries: map[ID]*entry{}, hosts: map[hostKey]*host{}}
+	for key, h := range ix.hosts {
+		past := ix.findInPeriod(h, from, to)
+		if past == nil {
+			_, past = ix.rewind(h, to, to)
+		}
+		switch {
+		case past != nil:
+			then.hosts[key] = past
+			for _, e := range past.entries {
+				then.entries[e.id] = e
+			}
+		case h.entries[0].record().firstSeen().After(to):
+			later = append(later, h)
+		}
+	}
+	return then, later
+}
+
+// ListCampaignsInPeriod returns the campaigns that had a host to clean in a period, as they were at its end.
+func (svc *Service) ListCampaignsInPeriod(from, to time.Time) (list []Campaign, _ error) {
+	leads, err := svc.readLeads()
+	if err != nil {
+		return nil, err
+	}
+	leads = slices.DeleteFunc(slices.Clone(leads), func(l lead.Lead) bool { return l.First.After(to) })
+	err = svc.read(func(ix *index) {
+		then, later := ix.rewindAll(from, to)
+		e := svc.collectEvidence(then, "" /* scope */, leads, to)
+		// A later search may name these hosts with traffic of the period, in which nobody knew of them.
+		for _, h := range later {
+			e.Hosts = append(e.Hosts, campaign.Host{Site: h.site, Addresses: h.addresses(), Name: h.loggedName(), IsExcluded: true})
+		}
+		e.FindPrevalence = func(key fact.Key) (fact.Prevalence, bool) {
+			found, isSearched := svc.findPrevalenceByOwner(key)
+			found.Matches = slices.DeleteFunc(found.Matches, func(m fact.HostMatch) bool { return m.First.After(to) })
+			return found, isSearched
+		}
+		wasOpen := func(m campaign.Member) bool {
+			return !m.IsCleaned || !then.entries[ID(m.ID)].host.verdict.closed.Before(from)
+		}
+		for _, c := range campaign.Find(e) {
+			if slices.ContainsFunc(c.Members, wasOpen) {
+				list = append(list, then.summarizeCampaign(&c))
+			}
+		}
+	})
+	return list, err
 }
 
 // findPastHost returns a snapshot of a host as it was at a time. If it had no verdict then, the error is ErrUnknown. Its

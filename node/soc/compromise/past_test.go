@@ -3,12 +3,15 @@ package compromise
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/analyze/correlate"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/triage"
 )
 
@@ -97,5 +100,63 @@ func TestAStoryCanBeToldAsItWas(t *testing.T) {
 		if _, err := s.FindHostAt(want.Host.ID, before); !errors.Is(err, ErrUnknown) {
 			t.Errorf("FindHostAt before the first alert = %v, want ErrUnknown", err)
 		}
+	})
+}
+
+// callTo returns an alert about a host of a site below that has called a controller.
+func callTo(controller string, site identity.Site, victim string) triage.Group {
+	g := newAlert("STRRAT check-in", "trojan victim:conclusive", correlate.Control, controller, victim)
+	g.Origin = site
+	g.ProofInferred = true
+	return g
+}
+
+func TestAPeriodKeepsItsTracesAndIntrusionsAsTheyWere(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const laterController = "203.0.113.77"
+		s := newTestSite(t, city)
+		var store storedFiles
+		s.cfg.ReadTrace = store.readTrace
+		first := time.Now()
+		second := first.Add(week)
+		expect := func(from, to time.Time, want string) {
+			t.Helper()
+			var got []string
+			hosts := must(s.ListInPeriod(from, to, nil))
+			own := hosts[slices.IndexFunc(hosts, func(h Host) bool { return h.Site == city })]
+			for _, f := range must(s.ReadFacts(own))[own.ID] {
+				got = append(got, f.Value)
+			}
+			for _, c := range must(s.ListCampaignsInPeriod(from, to)) {
+				got = append(got, fmt.Sprint(c.Hosts, c.Sites, c.Controllers))
+			}
+			if strings.Join(got, " ") != want {
+				t.Errorf("the period has the traces and intrusions %q, want %q", got, want)
+			}
+		}
+		store.paths = []string{"/tmp/a"}
+		s.raise(checkIn(workstation), callTo(outsider, county, server))
+		runTracer(t, s.newTracer(), time.Second)
+		firstWeek := fmt.Sprintf("%s /tmp/a 2 [%s %s] [%[1]s]", outsider, city, county)
+		expect(first, second, firstWeek)
+
+		advance(week)
+		again := checkIn(workstation)
+		again.Attacker, again.Source = laterController, laterController
+		s.raise(again, callTo(outsider, otherCounty, "10.0.0.9"))
+		expect(first, second, firstWeek)
+
+		for _, host := range []string{workstation, server, "10.0.0.9"} {
+			s.decide(Clean, host)
+		}
+		advance(cleanedMemberTTL + week)
+		expect(first, second, firstWeek)
+		s.raise(newAlert("Miner", "mining victim:conclusive", correlate.Control, "203.0.113.78", workstation))
+		expect(first, second, firstWeek)
+		expect(time.Now().Add(-time.Hour), time.Now().Add(time.Hour), "203.0.113.78")
+
+		s.decide(Reopen, server)
+		s.decide(MarkFalse, server)
+		expect(first, second, outsider+" /tmp/a")
 	})
 }

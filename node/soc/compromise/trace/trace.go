@@ -86,6 +86,18 @@ func (t *Trace) Select(hasGroup func(string) bool) Trace {
 	}
 }
 
+// CutAfter returns the part of a trace that had happened by a time. It is nil if t is.
+func (t *Trace) CutAfter(at time.Time) *Trace {
+	if t == nil {
+		return nil
+	}
+	return &Trace{
+		Facts:     slices.DeleteFunc(slices.Clone(t.Facts), func(f fact.Fact) bool { return f.Time.After(at) }),
+		Processes: slices.DeleteFunc(slices.Clone(t.Processes), func(p Process) bool { return p.Started.After(at) }),
+		IsPartial: t.IsPartial,
+	}
+}
+
 // Merge returns the union of traces within the limits. The earlier arguments take precedence.
 func Merge(traces ...Trace) Trace {
 	var merged Trace
