@@ -21,6 +21,7 @@ const (
 	hostNew        HostState = "new"
 	hostUnanswered HostState = "unanswered"
 	hostUnstated   HostState = "unstated"
+	hostReleased   HostState = "released"
 )
 
 // HostResult says what has become of a host with a hit.
@@ -28,7 +29,7 @@ type HostResult struct {
 	Address string `json:"address,omitempty"`
 	Name    string `json:"name,omitempty"`
 	//nolint:lll // a tag cannot be wrapped
-	State  HostState   `json:"state" enum:"cleaned,isolated,harmless,not_found,open,unstated,unanswered,new" doc:"unstated: its ticket has ended without an outcome; new: no ticket has its latest hit yet"`
+	State  HostState   `json:"state" enum:"cleaned,isolated,harmless,not_found,open,unstated,unanswered,new,released" doc:"unstated: its ticket has ended without an outcome; released: its isolation has ended since the answer; new: no ticket has its latest hit yet"`
 	Text   api.Wording `json:"text" doc:"the state in words"`
 	Ticket string      `json:"ticket,omitempty" doc:"the newest that names it"`
 }
@@ -54,6 +55,8 @@ func (s HostState) describe() api.Wording {
 		return api.Wording{ZH: "新的命中，待派单", EN: "a new hit without a ticket"}
 	case hostUnanswered:
 		return api.Wording{ZH: "尚未反馈", EN: "no answer yet"}
+	case hostReleased:
+		return api.Wording{ZH: "隔离已结束且未报告清除", EN: "no longer isolated, and not reported as cleaned"}
 	case hostUnstated:
 		return api.Wording{ZH: "未说明处置结果", EN: "no outcome stated"}
 	}
@@ -69,7 +72,7 @@ func findOutcome(ticket *cases.Row, h cases.CampaignHost) cases.HostOutcome {
 	return h.Outcome
 }
 
-func (h *host) describeResult(tickets []cases.Row) HostResult {
+func (h *host) describeResult(tickets []cases.Row, findIsolationEnd IsolationEndFunc) HostResult {
 	result := HostResult{Address: h.Address, Name: h.Name}
 	ticket, given := h.findTicket(tickets)
 	if ticket != nil {
@@ -78,6 +81,8 @@ func (h *host) describeResult(tickets []cases.Row) HostResult {
 	switch {
 	case h.needsTicket(tickets):
 		result.State = hostNew
+	case given.Outcome == cases.HostIsolated && findIsolationEnd(h.CampaignHost).After(given.Answered):
+		result.State = hostReleased
 	case findOutcome(ticket, given) != "":
 		result.State = HostState(findOutcome(ticket, given))
 	case given.Answered.IsZero():
@@ -94,14 +99,23 @@ func areHostsDealtWith(ticket *cases.Row) bool {
 	return len(ticket.CampaignHosts) > 0 && !slices.ContainsFunc(ticket.CampaignHosts, isOpen)
 }
 
-// addOutcomes gives a site the results of its hosts. Its ticket is not done while one of them waits to be added to it.
-func (s *Site) addOutcomes(tickets []cases.Row) {
+// addOutcomes gives a site the results of its hosts. A ticket is not done while one of them needs more work, and its
+// site's words are left out once they concern none of them.
+func (s *Site) addOutcomes(tickets []cases.Row, findIsolationEnd IsolationEndFunc) {
 	for _, h := range groupByHost(s.Site, s.Hits) {
-		s.Outcomes = append(s.Outcomes, h.describeResult(tickets))
+		s.Outcomes = append(s.Outcomes, h.describeResult(tickets, findIsolationEnd))
 	}
-	if last := len(s.Tickets) - 1; last >= 0 && s.AwaitsTicket() {
-		s.Tickets = slices.Clone(s.Tickets)
-		s.Tickets[last].IsDone = false
+	s.Tickets = slices.Clone(s.Tickets)
+	for i := range s.Tickets {
+		t := &s.Tickets[i]
+		isCovered := func(h HostResult) bool { return h.Ticket == t.Number && h.State != hostNew }
+		isReleased := func(h HostResult) bool { return h.Ticket == t.Number && h.State == hostReleased }
+		if !slices.ContainsFunc(s.Outcomes, isCovered) {
+			t.Text = ""
+		}
+		if i == len(s.Tickets)-1 && s.AwaitsTicket() || slices.ContainsFunc(s.Outcomes, isReleased) {
+			t.IsDone = false
+		}
 	}
 }
 

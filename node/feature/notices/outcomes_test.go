@@ -7,7 +7,10 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/intel/notice"
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/approval"
+	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/cases"
@@ -237,5 +240,87 @@ func TestTheDocumentNumberCanBeTypedIn(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
 		saved := must(s.Save(t.Context(), officer, Source{Text: shortNotice, DocumentNumber: "粤网通 7 号"}))
 		checkEqual(t, "number", saved.DocumentNumber, "粤网通 7 号")
+	})
+}
+
+func TestAHostIsNotDoneOnceItsIsolationHasEnded(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		s.connect(countyA, day, firstHost, controller)
+		number := s.handle(shortNotice, ActRequest{})
+		// An isolation that had ended before the answer is not the one that the site means.
+		s.isolationEnd = time.Now().Add(-time.Minute)
+		s.answer(number, "已断网", firstHost, "isolated")
+		s.checkOutcomes(number, "isolated; done; retest")
+		s.signReply(number, "")
+
+		s.isolationEnd = time.Now().Add(time.Second)
+		s.runFor(pollInterval)
+		s.checkOutcomes(number, "released; answered; retest")
+		s.checkReply(number, "站点440103的命中主机中，1 台隔离已结束")
+		checkEqual(t, "outdated", s.view(number).Reply.IsOutdated, "true")
+	})
+}
+
+func TestTheReplyDropsWordsThatLaterEventsHaveRefuted(t *testing.T) {
+	enter := func(s *testSite, number, what, result string) {
+		in := cases.Entry{What: what, DecidedBy: "值班员"}
+		if result != "" {
+			in.Attrs = map[string]string{"result": result}
+		}
+		must(s.cfg.Cases.Enter(s.t.Context(), officer, number, in))
+	}
+	for name, refute := range map[string]func(s *testSite, ticket string){
+		"a failed retest": func(s *testSite, ticket string) { enter(s, ticket, "retested", "failed") },
+		"another call":    func(s *testSite, _ string) { s.connect(province, 0, firstHost, controller) },
+		"a call after the closing": func(s *testSite, ticket string) {
+			enter(s, ticket, "retested", "passed")
+			enter(s, ticket, "closed", "")
+			s.runFor(pollInterval)
+			s.connect(province, 0, firstHost, controller)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			runAtSite(t, func(t *testing.T, s *testSite) {
+				// Only the words of a ticket's own site count, and the test runs at the province.
+				s.statuses[province] = "answered"
+				s.connect(province, day, firstHost, controller)
+				number := s.handle(shortNotice, ActRequest{})
+				ticket := s.view(number).Sites[0].Tickets[0].Number
+				answer := cases.Entry{What: "noted", Text: "已重装", Hosts: map[string]string{firstHost: "cleaned"}}
+				must(s.cfg.Cases.Enter(t.Context(), officer, ticket, answer))
+				s.runFor(time.Minute)
+				s.checkReply(number, "1 台已清除|已重装")
+				refute(s, ticket)
+				s.runFor(time.Minute)
+				s.checkReply(number, "1 台尚未反馈|—")
+			})
+		})
+	}
+}
+
+func TestATicketNamesTheLatestCallAndTheAddressOfIt(t *testing.T) {
+	first := time.Date(2027, 1, 6, 1, 0, 0, 0, time.UTC)
+	r := &record{values: []notice.Candidate{{Value: controller}}}
+	hosts := groupByHost(countyA, []prevalence.Sighting{
+		{Name: "pc1", Address: firstHost, First: first, Last: first},
+		{Name: "pc1", Address: secondHost, First: first.Add(day), Last: first.Add(day)},
+	})
+	checkEqual(t, "text", r.describeHosts(hosts), "pc1（10.1.1.8）：2027-01-06 09:00 起，命中 "+controller+"，最近一次在 2027-01-07 09:00。")
+}
+
+func TestTheReplyNamesASiteForWhichTheBlockWasLifted(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		inForce := blockstate.Outcome{State: blockstate.OutcomeInForce}
+		status := &orders.Status{Outcome: inForce}
+		for _, site := range []identity.Site{province, countyB, countyC} {
+			status.Effects = append(status.Effects, blockstate.Effect{Site: site, Outcome: inForce})
+		}
+		s.cfg.FindOrder = func(string) (*orders.Status, error) { return status, nil }
+		number := s.handle(shortNotice, blockAndWatch)
+		done := entry{Outcome: &outcome{Orders: []string{"1"}}}
+		if err := s.addEntries(t.Context(), program, number, cases.NoticeChange{}, done); err != nil {
+			t.Fatal(err)
+		}
+		s.checkReply(number, "站点440103|已结束", "\n站点440103的封禁已结束。")
 	})
 }

@@ -312,7 +312,7 @@ func (w *replyWriter) writeHits() {
 					value += "（由其发起）"
 				}
 				if total++; total <= maxPrintedHits {
-					table.Rows = append(table.Rows, []string{s.Name, h.label(), value, beijing.FormatMinute(hit.First, "—")})
+					table.Rows = append(table.Rows, []string{s.Name, h.labelAt(hit), value, beijing.FormatMinute(hit.First, "—")})
 				}
 			}
 		}

@@ -51,6 +51,9 @@ type Guard struct {
 	IsWatched   func(*claim.Claim) bool
 }
 
+// IsolationEndFunc returns when the last isolation of a host ended. That is zero while one lasts, or if there was none.
+type IsolationEndFunc func(cases.CampaignHost) time.Time
+
 // Config holds what a [Service] needs. All fields are required.
 type Config struct {
 	Cases *cases.Engine
@@ -62,6 +65,8 @@ type Config struct {
 	GiveOrder   func(context.Context, blockstate.Person, blocking.OrderRequest) (blocking.OrderResult, error)
 	// FindOrder returns nil for an order that ended long ago.
 	FindOrder func(id string) (*orders.Status, error)
+	// LoadIsolations returns a function that is valid for one request.
+	LoadIsolations func() (IsolationEndFunc, error)
 	// AddIndicators enters all claims but those that it refuses.
 	AddIndicators func(ctx context.Context, name string, claims []claim.Claim) (refusal, err error)
 	FindAffected  func(numbers []string, limit int) ([]vulnmgmt.Affected, error)

@@ -66,6 +66,8 @@ type storedEvent struct {
 // testSite is a province with a real engine of cases. Its tree answers queries from events in memory, with the real query
 // language. An event is a log unless its field "store" says otherwise. Its jobs run only when a test tells it to.
 type testSite struct {
+	isolationEnd time.Time // of every host
+
 	*Service
 	t    *testing.T
 	jobs []background.Job
@@ -115,6 +117,9 @@ func newTestSite(t *testing.T) *testSite {
 			}, nil
 		},
 		FindOrder: func(string) (*orders.Status, error) { return nil, nil },
+		LoadIsolations: func() (IsolationEndFunc, error) {
+			return func(cases.CampaignHost) time.Time { return s.isolationEnd }, nil
+		},
 		AddIndicators: func(_ context.Context, _ string, claims []claim.Claim) (refusal, err error) {
 			for _, c := range claims {
 				s.watched[c.Value] = true

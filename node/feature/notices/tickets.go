@@ -51,6 +51,12 @@ func (h *host) label() string {
 	return fmt.Sprintf("%.64s", cmp.Or(h.Name, h.Address, unknownHostName))
 }
 
+// labelAt returns the host's label with the address that it had at a hit.
+func (h *host) labelAt(hit prevalence.Sighting) string {
+	then := host{Address: cmp.Or(hit.Address, h.Address), Name: cmp.Or(hit.Name, h.Name)}
+	return then.label()
+}
+
 // groupByHost returns the hosts of a site, those that have called out first.
 func groupByHost(site identity.Site, hits []prevalence.Sighting) (hosts []*host) {
 	// A hit with both an address and a name joins those that have only one.
@@ -273,7 +279,12 @@ func (r *record) describeHosts(hosts []*host) string {
 		if !first.IsZero() {
 			since = beijing.FormatMinute(first, "") + " 起，"
 		}
-		lines = append(lines, h.label()+"："+since+fmt.Sprintf(format, what)+"。")
+		newest := slices.MaxFunc(hits, func(a, b prevalence.Sighting) int { return a.Last.Compare(b.Last) })
+		latest := ""
+		if newest.Last.Sub(first) >= time.Minute {
+			latest = "，最近一次在 " + beijing.FormatMinute(newest.Last, "")
+		}
+		lines = append(lines, h.labelAt(newest)+"："+since+fmt.Sprintf(format, what)+latest+"。")
 	}
 	return strings.Join(lines, "\n")
 }

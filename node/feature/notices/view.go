@@ -259,6 +259,10 @@ func (svc *Service) describeSites(ctx context.Context, r *record, effects map[id
 	if err != nil {
 		return nil, err
 	}
+	findIsolationEnd, err := svc.cfg.LoadIsolations()
+	if err != nil {
+		return nil, err
+	}
 	tickets := map[identity.Site][]Ticket{}
 	for i := range rows {
 		row := &rows[i]
@@ -282,10 +286,13 @@ func (svc *Service) describeSites(ctx context.Context, r *record, effects map[id
 			}
 			site.Tickets = tickets[handler]
 		}
-		site.addOutcomes(rows)
+		site.addOutcomes(rows, findIsolationEnd)
 		if block, ok := effects[code]; ok {
 			site.Block = new(blockstate.JoinAddresses(block.effects).Outcome)
 			site.SkippedNetworks = slices.Compact(slices.Sorted(slices.Values(block.skippedNetworks)))
+		} else if len(effects) > 0 && names[code] != "" {
+			// The orders go to the whole tree, so they have been lifted for this site.
+			site.Block = &blockstate.Outcome{State: blockstate.OutcomeEnded}
 		}
 		sites = append(sites, site)
 	}

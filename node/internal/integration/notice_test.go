@@ -180,10 +180,11 @@ func TestATicketTakesTheOutcomesOfItsHostsFromTheCommandLine(t *testing.T) {
 			Fields:        map[string]string{"事件类型": "命中", "攻击源IP": "203.0.113.51", "目标IP": "10.0.0.7", "影响程度": "不明"},
 			CampaignHosts: []cases.CampaignHost{{Site: "440100", Address: "10.0.0.7"}, {Site: "440100", Name: "pc-8"}},
 		})
-		n.wantOutput("ticket show", number, "pc-8", "no outcome yet")
+		n.wantOutput("ticket show", number, "pc-8", "no outcome yet", "--host HOST=OUTCOME")
 		n.wantRefusal("ticket enter", number+" 申请复测 --host pc-8=done", "is no outcome of a host")
 		n.wantOutput("ticket enter", number+" 申请复测 --host PC-8=open --host all=cleaned", "stage: fix", "still open", "cleaned")
 		n.wantOutput("ticket enter", number+" 申请复测 --host all=isolated", "stage: retest", "isolated", "cleaned")
+		n.wantOutput("ticket enter", number+" noted --host all=open", "stage: fix", "still open")
 	})
 }
 

@@ -228,6 +228,11 @@ func (ch *change) returnTicket() {
 	}
 }
 
+// returnsTicket reports whether an event gives the site of a ticket more work.
+func returnsTicket(e *event) bool {
+	return e.What != opened && len(e.CampaignHosts) > 0 || e.What == retested && e.Attrs["result"] != "passed"
+}
+
 // answerClockID names the deadline that the sender of a ticket has set for the answer.
 const answerClockID = "answer"
 
@@ -241,10 +246,7 @@ func (c *caseState) answerClocks() []clock {
 		After: opened, Start: c.Opened, Due: plan.Due{At: c.Until.In(c.plan.Zone)},
 	}
 	// Hosts that are given after the deadline cannot be answered by then, so they do not start it again.
-	returned := c.lastMatching(func(e *event) bool {
-		isReturn := len(e.CampaignHosts) > 0 || e.What == retested && e.Attrs["result"] != "passed"
-		return isReturn && e.What != opened && e.At.Before(c.Until)
-	})
+	returned := c.lastMatching(func(e *event) bool { return returnsTicket(e) && e.At.Before(c.Until) })
 	for _, e := range c.all(fixed, retestAsked, retested) {
 		if follows(e, returned) && e.Attrs["result"] != "failed" {
 			derived.MetAt = e.At
@@ -275,6 +277,12 @@ func (e *Engine) ReadTicketAnswer(ctx context.Context, number string) (answer Ti
 	}
 	isReported := c.retestPassed() != nil || follows(c.last(fixed, retestAsked), c.last(retested))
 	answer.IsAnswered = c.closingEvent() != nil || isReported && !c.hasUnansweredHosts()
+	// Once no host has an answer any more, what was said before the ticket returned is no longer true.
+	var returned *event
+	hasAnswer := func(h CampaignHost) bool { return h.Outcome != "" || !h.Answered.IsZero() }
+	if hosts := c.listCampaignHosts(); len(hosts) > 0 && !slices.ContainsFunc(hosts, hasAnswer) {
+		returned = c.lastMatching(returnsTicket)
+	}
 	// The report of the work says more than a later remark does.
 	for _, kinds := range [][]string{{Dismissed}, {fixed, retestAsked}, {Noted, retested, closed}} {
 		remark := c.lastMatching(func(ev *event) bool {
@@ -282,7 +290,7 @@ func (e *Engine) ReadTicketAnswer(ctx context.Context, number string) (answer Ti
 			isOfKind := oneOf(ev.What, kinds...) || len(ev.HostOutcomes) > 0 && oneOf(retestAsked, kinds...)
 			return isOfKind && isByPerson && ev.origin() == c.Site && ev.Text+ev.Attrs["reason"] != ""
 		})
-		if remark != nil {
+		if follows(remark, returned) {
 			answer.Text = cmp.Or(remark.Text, remark.Attrs["reason"])
 			break
 		}

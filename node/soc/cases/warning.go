@@ -608,10 +608,15 @@ func (e *Engine) ListFollowedNotices(ctx context.Context) ([]Row, error) {
 	if err != nil {
 		return nil, err
 	}
-	recent, err := e.ListRecentlyClosed(ctx, func(r *Row) bool {
+	recent, err := e.ListClosedNotices(ctx)
+	return append(open, recent...), err
+}
+
+// ListClosedNotices returns the closed notices of this site that are not final.
+func (e *Engine) ListClosedNotices(ctx context.Context) ([]Row, error) {
+	return e.ListRecentlyClosed(ctx, func(r *Row) bool {
 		return r.Kind == KindWarning && r.Source == SourceNotice && !r.IsFinalNotice()
 	})
-	return append(open, recent...), err
 }
 
 func (e *Engine) addNoticeChange(ch *change, who Caller, in NoticeChange) error {

@@ -45,6 +45,13 @@ func (s *State) listCases() (items []WorkItem) {
 		item.Done = Text{ZH: "已结案", EN: "closed"}
 		items = append(items, item)
 	}
+	for i := range s.ClosedNotices {
+		if r := &s.ClosedNotices[i]; slices.Contains(s.OutdatedReplies, r.Number) {
+			item, _ := s.describeWarning(r)
+			item.rank = rankLater // the mere end of its block outdates every reply
+			items = append(items, item)
+		}
+	}
 	if overdue != nil {
 		items = append(items, s.describeOverdueTickets(overdue))
 	}
@@ -204,6 +211,11 @@ func (s *State) describeReceivedTicket(r *cases.Row) (item WorkItem, isWork bool
 	}
 	if !r.Answered.IsZero() {
 		item.Done = Text{ZH: "反馈被退回", EN: "the answer was sent back"}
+	}
+	// A ticket also returns for a new hit, which finds no fault with the answer.
+	open := slices.DeleteFunc(slices.Clone(r.CampaignHosts), func(h cases.CampaignHost) bool { return !h.Answered.IsZero() })
+	if len(open) > 0 && (!r.Answered.IsZero() || len(open) < len(r.CampaignHosts)) {
+		item.Done = formatText("还有 %d 台主机须核实", "hosts still to check: %d", len(open))
 	}
 	s.addDeadline(&item, r.NextDeadline)
 	return item, r.Stage.EN != stageRetest && r.Stage.EN != stageClosing

@@ -15,17 +15,17 @@ func HasSignedReply(r *cases.Row) bool {
 func (s *State) describeNotice(r *cases.Row, item WorkItem) WorkItem {
 	item.Action = "answer"
 	item.rank = rankAwaited
+	if slices.Contains(s.OutdatedReplies, r.Number) {
+		outdated := Text{ZH: "反馈签发后，结果已有变化", EN: "the findings have changed since the reply was signed"}
+		item.Done = joinParts(outdated, s.describeTickets(r.Number))
+		item.Next = Text{ZH: "核对结果并重新签发反馈", EN: "check them, and sign the reply again"}
+		return item // the first reply has met the deadline
+	}
 	switch r.Stage.EN {
 	case "search":
 		item.Done = Text{ZH: "尚未排查", EN: "not searched yet"}
 		item.Next = Text{ZH: "核对威胁指标并执行", EN: "check its values, and act"}
 	case stageClosing:
-		if slices.Contains(s.OutdatedReplies, r.Number) {
-			outdated := Text{ZH: "反馈签发后，结果已有变化", EN: "the findings have changed since the reply was signed"}
-			item.Done = joinParts(outdated, s.describeTickets(r.Number))
-			item.Next = Text{ZH: "核对结果并重新签发反馈", EN: "check them, and sign the reply again"}
-			return item // the first reply has met the deadline
-		}
 		item.Done = joinParts(Text{ZH: "已签发反馈", EN: "the reply is signed"}, s.describeTickets(r.Number))
 		item.Next = Text{ZH: "跟踪新的命中，然后办结", EN: "follow new hits, then close it"}
 		item.Action = ""

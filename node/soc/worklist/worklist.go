@@ -145,6 +145,8 @@ type State struct {
 	OutdatedReplies []string
 	// ClosedIncidents holds those of this site that still have a deadline, as for a signature.
 	ClosedIncidents []cases.Row
+	// ClosedNotices holds those of this site whose reply can still be signed again.
+	ClosedNotices []cases.Row
 
 	// FindName returns "" for an unknown site.
 	FindName func(identity.Site) string

@@ -251,6 +251,26 @@ func TestAnOutdatedReplyIsWorkAgain(t *testing.T) {
 	if list.Pending != 1 || item.Done.ZH != "反馈签发后，结果已有变化" || item.Action != "answer" || !item.Due.IsZero() {
 		t.Errorf("got %+v, want work on an outdated reply, without the deadline that was met", list)
 	}
+
+	s.Cases, s.ClosedNotices = nil, s.Cases
+	if items := Build(s).Items; len(items) != 1 || items[0].Done != item.Done {
+		t.Errorf("got %+v, want the outdated reply of the closed notice", items)
+	}
+	s.OutdatedReplies = nil
+	if items := Build(s).Items; len(items) != 0 {
+		t.Errorf("got %+v, want nothing about a closed notice whose reply is true", items)
+	}
+}
+
+func TestAReturnedTicketCountsTheHostsThatAreLeft(t *testing.T) {
+	s := newState(county)
+	s.Cases = []cases.Row{{
+		Number: "440100-2027-0002", Kind: cases.KindTicket, Site: county, Unit: cases.Unit{ID: "site:" + string(county)},
+		Answered: now, CampaignHosts: []cases.CampaignHost{{Name: "pc1", Answered: now}, {Name: "pc2"}},
+	}}
+	if items := Build(s).Items; len(items) != 1 || items[0].Done.ZH != "还有 1 台主机须核实" {
+		t.Errorf("got %+v, want the ticket with its one open host", items)
+	}
 }
 
 func TestASignatureThatAClosedIncidentOwesIsWork(t *testing.T) {

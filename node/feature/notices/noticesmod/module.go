@@ -6,8 +6,10 @@ import (
 	"errors"
 	"net/netip"
 	"slices"
+	"time"
 
 	"fengsui/cascade/acts"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/feature/notices"
 	"fengsui/node/feature/retrohunt/retrohuntmod"
@@ -69,6 +71,8 @@ func (m *Module) open(h *module.Host) error {
 		AddIndicators: m.intel.Service.AddAll,
 		FindAffected:  m.vulns.FindAffected,
 		Sign:          m.cases.Sign,
+
+		LoadIsolations: m.loadIsolations,
 	})
 	m.cases.ListNoticeObligations = m.svc.ListObligations
 	m.verdicts.AddJobs(m.svc.ListJobs()...)
@@ -103,6 +107,19 @@ func (m *Module) giveOrder(ctx context.Context, by blockstate.Person, r blocking
 		err = api.Problemf(api.CodeRefused, "", "%v", err)
 	}
 	return result, err
+}
+
+func (m *Module) loadIsolations() (notices.IsolationEndFunc, error) {
+	account, err := m.blocks.Service.ReadAccount()
+	return func(h cases.CampaignHost) (end time.Time) {
+		for _, o := range account.ListHostOrders(h.Site, []string{h.Address, h.Name}, false /* hasLostAddress */) {
+			if o.IsActive(time.Now()) {
+				return time.Time{}
+			}
+			end = timeutil.Later(end, timeutil.Earlier(o.Lifted, o.Until))
+		}
+		return end
+	}, err
 }
 
 func (m *Module) findOrder(id string) (*orders.Status, error) {

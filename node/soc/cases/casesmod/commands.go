@@ -319,7 +319,8 @@ and optionally given=TIME and reference=TEXT.` + hostsHelp,
 	}, exampleCase+" "+texts.example)
 }
 
-// expandAllHosts gives the outcome for "all" to each host that is not named, and has no final outcome yet.
+// expandAllHosts gives the outcome for "all" to each host that is not named, and has no final outcome yet. If every host
+// has one, it corrects them.
 func expandAllHosts(outcomes map[string]string, hosts []cases.CampaignHost) {
 	outcome, ok := outcomes["all"]
 	if !ok || len(hosts) == 0 {
@@ -327,8 +328,10 @@ func expandAllHosts(outcomes map[string]string, hosts []cases.CampaignHost) {
 	}
 	delete(outcomes, "all")
 	names := slices.Collect(maps.Keys(outcomes))
+	isUnsettled := func(h cases.CampaignHost) bool { return h.Outcome == "" || h.Outcome == cases.HostOpen }
+	isCorrection := !slices.ContainsFunc(hosts, isUnsettled)
 	for _, h := range hosts {
-		if !slices.ContainsFunc(names, h.HasName) && (h.Outcome == "" || h.Outcome == cases.HostOpen) {
+		if !slices.ContainsFunc(names, h.HasName) && (isCorrection || isUnsettled(h)) {
 			outcomes[h.Key] = outcome
 		}
 	}

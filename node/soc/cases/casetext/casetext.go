@@ -303,7 +303,11 @@ func (p printer) nextActions(v *cases.View) *terminal.Table {
 		if o == nil || o.Entry.What == cases.Signed { // signing is possible only in the console
 			return
 		}
-		if line := p.arguments(o); !seen[line] {
+		line := p.arguments(o)
+		if o.Entry.What == "retest asked for" && len(v.CampaignHosts) > 0 {
+			line += " --host HOST=OUTCOME…"
+		}
+		if !seen[line] {
 			seen[line] = true
 			t.Row("  " + line)
 		}

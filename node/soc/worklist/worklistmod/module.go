@@ -3,6 +3,7 @@ package worklistmod
 
 import (
 	"context"
+	"slices"
 	"time"
 
 	"fengsui/gmcrypto/identity"
@@ -181,6 +182,9 @@ func (m *Module) readCases(ctx context.Context, scope triage.Scope, state *workl
 		if state.ClosedIncidents, err = m.cases.Engine.ListRecentlyClosed(ctx, hasDeadline); err != nil {
 			return err
 		}
+		if state.ClosedNotices, err = m.cases.Engine.ListClosedNotices(ctx); err != nil {
+			return err
+		}
 	}
 	return m.cases.Engine.Each(ctx, who, cases.Filter{State: "open", Scope: string(scope)}, func(r *cases.Row) bool {
 		state.Cases = append(state.Cases, *r)
@@ -194,9 +198,10 @@ func (m *Module) readReplies(ctx context.Context, _ triage.Scope, state *worklis
 	if err != nil {
 		return err
 	}
-	for i := range state.Cases {
-		r := &state.Cases[i]
-		if r.Site != m.Site || !worklist.HasSignedReply(r) {
+	rows := slices.Concat(state.Cases, state.ClosedNotices)
+	for i := range rows {
+		r := &rows[i]
+		if r.Site != m.Site || r.Closed.IsZero() && !worklist.HasSignedReply(r) {
 			continue
 		}
 		isOutdated, err := m.Hooks.IsReplyOutdated(ctx, who, r.Number)
