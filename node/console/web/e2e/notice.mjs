@@ -1,5 +1,6 @@
 // A notice from the home page of a province to its signed reply. Below the province are a city and three counties: one has a hit, one has none, and
-// one is offline and has a hit. Blocks are tried with real connections through nftables.
+// one is offline and has a hit. After the signature a second host hits, the offline county returns, and the block is lifted. Blocks are tried with real
+// connections through nftables.
 //
 //   node notice.mjs PROGRAM [FOLDER FOR PICTURES]
 import assert from 'node:assert/strict'
@@ -17,6 +18,7 @@ const province = '440000'
 const inRange = '192.0.2.203'
 const victim = '198.51.100.10'
 const markup = '<img src=x onerror=alert(1)>'
+const secondPC = 'cw-pc09'
 const maxClicks = 5
 const dayMs = 86_400e3
 const browser = { ProcessId: 20, Image: 'C:\\Program Files\\Mozilla Firefox\\firefox.exe' }
@@ -86,11 +88,121 @@ function readWordFile(file) {
   return rows.replace(/<[^>]*>/g, '')
 }
 
+const findRow = (page, site) => page.locator('.notice-sites tbody tr').filter({ hasText: site.name })
+const reaches = (machine, address) => machine.post(`http://${address}/`, machine.address)
+
+/** Submits the open dialog of the signature, and returns the text of the signed file. */
+async function signReply(stage, secret) {
+  const { page, press } = stage
+  await press('dialog', '签发')
+  await page.locator('dialog [autocomplete=one-time-code], .notice-reply a.main[href$="draft=false"]').waitFor()
+  if (await page.locator('dialog [autocomplete=one-time-code]').count()) {
+    await page.fill('dialog [autocomplete=one-time-code]', code(secret, 1))
+    await press('dialog', '签发')
+  }
+  await page.locator('dialog[open]').waitFor({ state: 'detached' })
+  return readReply(stage, '下载反馈')
+}
+
+/** Lets things happen after the first signature. Each outdates the reply, which stays as it was until it is signed again. */
+async function testLaterEvents(stage, { counties: [hit, clean, offline], county, secret, firstReply }) {
+  const { page, step, press, sees } = stage
+  const rowOf = (site) => findRow(page, site)
+  const outcomeOf = (name) => page.locator('.notice-sites .host-outcome').filter({ hasText: name })
+  const noticePath = new URL(page.url()).pathname
+  let signed = firstReply
+  async function signAgain(...openPoints) {
+    await sees('.notice-reply', '签发之后结果已有变化')
+    assert.equal(await readReply(stage, '下载反馈'), signed)
+    await press('.notice-reply', '重新签发…')
+    for (const point of openPoints) await sees('dialog', point)
+    await checkBothWidths(stage, 'notice-sign-again')
+    signed = await signReply(stage, secret)
+    for (const words of ['省委网信办：', ...openPoints]) assert.ok(signed.includes(words), `the reply lacks ${words}:\n${signed}`)
+    assert.doesNotMatch(await page.innerText('.notice-reply'), /已有变化/)
+  }
+
+  await step('a second host hits: it is open in the reply, and the first stays cleaned', async () => {
+    writeLogs({ ...hit, pc: secondPC }, [connect(browser, '10.1.1.9', controller)])
+    await outcomeOf(secondPC).getByText('尚未反馈').waitFor()
+    await outcomeOf(hit.pc).getByText('已清除').waitFor()
+    assert.match(await rowOf(hit).innerText(), /2 台主机命中/)
+    assert.doesNotMatch(await rowOf(hit).innerText(), /已处置/)
+    await checkBothWidths(stage, 'notice-second-host')
+    await signAgain('天河区的命中主机中，1 台尚未反馈')
+    assert.match(signed, /天河区\|日志 [^|]+\|2 台主机命中/)
+    assert.match(signed, /天河区\|已生效\|1 台已清除，1 台尚未反馈/)
+    assert.match(signed, /天河区\|cw-pc09（10.1.1.9）\|尚未反馈/)
+  })
+
+  await step('the ticket is back with the county, whose words do not make "not found" done', async () => {
+    await open(county.page, '/situation')
+    await county.page.locator('.needs [data-kind=ticket]').getByText('还有 1 台主机须核实').waitFor()
+    await county.page.locator('.needs [data-kind=ticket]').getByRole('link', { name: '办理' }).click()
+    await county.page.locator('.ticket .reading').getByText(secondPC).waitFor()
+    await checkBothWidths(county, 'notice-county-returned')
+    await county.page.getByRole('button', { name: '办结并反馈' }).click()
+    const choiceOf = (name) => county.page.locator('dialog label').filter({ hasText: name }).locator('select')
+    assert.deepEqual([await choiceOf(hit.pc).inputValue(), await choiceOf(secondPC).inputValue()], ['cleaned', ''])
+    await choiceOf(secondPC).selectOption('not_found')
+    await county.page.fill('dialog textarea', '已处置完毕')
+    await checkBothWidths(county, 'notice-county-answer')
+    await county.page.locator('dialog .button.main').click()
+    await outcomeOf(secondPC).getByText('未找到').waitFor()
+    await rowOf(hit).getByRole('link', { name: '已反馈' }).click()
+    await sees('.ticket-answers', '已处置完毕')
+    assert.doesNotMatch(await page.innerText('.ticket'), /未通知到任何人/)
+    await checkBothWidths(stage, 'notice-answered-ticket')
+    await open(page, noticePath, '.notice-reply')
+    await signAgain('天河区的命中主机中，1 台未找到')
+    assert.match(signed, /天河区\|已生效\|1 台已清除，1 台未找到\|已处置完毕/)
+  })
+
+  await step('the offline county returns, blocks, and gets a ticket; its siblings learn nothing of it', async () => {
+    await offline.setSilenced(false)
+    await rowOf(offline).getByRole('link', { name: '尚未反馈' }).waitFor()
+    await rowOf(offline).getByText('已生效').waitFor()
+    assert.ok(!(await reaches(offline, inRange)))
+    await checkBothWidths(stage, 'notice-returned')
+    assert.doesNotMatch((await clean.cli('ticket', 'list')) + (await clean.cli('warning', 'list')), /440000-/)
+    await open(page, '/situation')
+    await sees('.needs [data-kind=warning]', '反馈签发后，结果已有变化')
+    await stage.picture('notice-home')
+    await open(page, noticePath, '.notice-reply')
+    await signAgain('黄埔区的命中主机中，1 台尚未反馈')
+    assert.match(signed, /黄埔区\|日志 [\d-]+\|1 台主机命中/)
+    assert.match(signed, /黄埔区\|已生效\|1 台尚未反馈/)
+    assert.doesNotMatch(signed, /未应答|下发中|部分生效/)
+  })
+
+  await step('the command line repeats the act, and nothing happens twice', async () => {
+    writeFileSync(join(stage.folder, 'notice.txt'), text)
+    const number = noticePath.split('/').at(-1)
+    assert.match(await stage.cli('warning', 'handle', 'notice.txt', '--dry-run'), /nothing was changed/)
+    assert.ok((await stage.cli('warning', 'handle', 'notice.txt', '--yes')).startsWith(number))
+    assert.equal((await call(page, 'GET', '/cases?kind=ticket')).rows.length, 2)
+    assert.equal((await call(page, 'GET', '/orders')).total, 1)
+    await stage.cli('warning', 'reply', number, 'second.docx', '--stated', '值班领导', '--reference', '批 2027-1')
+    signed = readWordFile(join(stage.folder, 'second.docx'))
+    assert.match(signed, /签发：值班领导（纸质审批） 批 2027-1/)
+  })
+
+  await step('the block is lifted, and neither the page nor the reply calls it in force', async () => {
+    await stage.cli('enforce', 'lift', (await call(page, 'GET', `/received-notices/${noticePath.split('/').at(-1)}`)).orders[0].id, '--yes')
+    await until('the county reaches the controller', () => reaches(hit, controller))
+    await until('the page shows no block', async () => !/生效|解除中/.test(await page.innerText('main')))
+    await checkBothWidths(stage, 'notice-lifted')
+    await signAgain()
+    assert.match(signed, /封禁指令已结束/)
+    assert.doesNotMatch(signed, /生效/)
+    assert.match(signed, /天河区\|—\|1 台已清除，1 台未找到/)
+  })
+}
+
 async function testNotice(stage) {
   const { page, step, cli, press, sees } = stage
-  const rowOf = (site) => page.locator('.notice-sites tbody tr').filter({ hasText: site.name })
-  const reaches = (machine, address) => machine.post(`http://${address}/`, machine.address)
-  let tree, secret, number, county
+  const rowOf = (site) => findRow(page, site)
+  let tree, secret, number, county, firstReply
 
   await step('five sites join, and three counties store a visit; one goes offline', async () => {
     tree = await startTree(stage)
@@ -173,14 +285,8 @@ async function testNotice(stage) {
   await step('the signed reply is right about all three counties', async () => {
     await press('.notice-reply', '签发反馈…')
     await page.fill('dialog [name=to]', '省委网信办')
-    await press('dialog', '签发')
-    await page.locator('dialog [autocomplete=one-time-code], .notice-reply a[href$="draft=false"]').waitFor()
-    if (await page.locator('dialog').count()) {
-      await page.fill('dialog [autocomplete=one-time-code]', code(secret, 1))
-      await press('dialog', '签发')
-    }
-    const reply = await readReply(stage, '下载反馈')
-    console.log(reply.replace(/^/gm, '    '))
+    const reply = await signReply(stage, secret)
+    firstReply = reply
     assert.match(reply, /天河区\|日志 [\d-]+\|1 台主机命中/)
     assert.match(reply, /天河区\|已生效\|1 台已清除\|已断网并重装系统&lt;img/)
     assert.match(reply, /天河区\|[^|]*cw-pc01[^|]*\|已清除/)
@@ -191,37 +297,13 @@ async function testNotice(stage) {
     assert.doesNotMatch(reply, /(黄埔区|广州市|广东省)\|.*未发现/)
   })
 
-  await step('the offline county returns, blocks, and gets a ticket; its siblings learn nothing of it', async () => {
-    await offline.setSilenced(false)
-    await rowOf(offline).getByRole('link', { name: '尚未反馈' }).waitFor()
-    await rowOf(offline).getByText('已生效').waitFor()
-    assert.ok(!(await reaches(offline, inRange)))
-    await sees('.notice-reply', '签发之后结果已有变化')
-    await checkBothWidths(stage, 'notice-returned')
-    assert.doesNotMatch((await clean.cli('ticket', 'list')) + (await clean.cli('warning', 'list')), /440000-/)
-    await open(page, '/situation')
-    await sees('.needs [data-kind=warning]', '反馈签发后，结果已有变化')
-    await stage.picture('notice-home')
-  })
-
-  await step('the command line repeats the act, and nothing happens twice', async () => {
-    writeFileSync(join(stage.folder, 'notice.txt'), text)
-    console.log((await cli('warning', 'handle', 'notice.txt', '--dry-run')).replace(/^/gm, '    '))
-    const said = await cli('warning', 'handle', 'notice.txt', '--yes')
-    console.log(said.replace(/^/gm, '    '))
-    assert.ok(said.startsWith(number))
-    assert.equal((await call(page, 'GET', '/cases?kind=ticket')).rows.length, 2)
-    assert.equal((await call(page, 'GET', '/orders')).total, 1)
-    await cli('warning', 'reply', number, 'second.docx', '--stated', '值班领导', '--reference', '批 2027-1')
-    const reply = readWordFile(join(stage.folder, 'second.docx'))
-    assert.match(reply, /黄埔区\|日志 [\d-]+\|1 台主机命中/)
-    assert.match(reply, /签发：值班领导（纸质审批） 批 2027-1/)
-  })
+  await testLaterEvents(stage, { counties: tree.counties, county, secret, firstReply })
 
   await step('the notice opens from the list of warnings, and is closed', async () => {
     await open(page, `/warnings/${number}`, '.notice-reply')
     await press('.notice-reply', '办结…')
     await sees('dialog', '黄埔区的命中主机中，1 台尚未反馈')
+    await checkBothWidths(stage, 'notice-closing')
     await press('dialog', '办结')
     await sees('main header', '已办结')
   })
@@ -236,7 +318,7 @@ async function testNotice(stage) {
     await open(own, '/situation')
     await own.locator('li, tr').filter({ hasText: '尚未处置' }).getByRole('link', { name: '办理' }).click()
     await own.locator('main .button.main').filter({ hasText: '记录主机的处置结果' }).click()
-    await own.locator('dialog select[name=outcome]').selectOption('isolated')
+    await own.locator('dialog select[name=all_outcomes]').selectOption('isolated')
     await own.fill('dialog textarea', '已断网')
     await own.locator('dialog .button.main').click()
     await own.locator('main .button.main').filter({ hasText: '复测' }).waitFor()

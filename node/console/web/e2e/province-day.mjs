@@ -71,7 +71,7 @@ async function testTicket(stage, county) {
     const [first] = JSON.parse(await county.cli('duty', 'list', '--json')).items
     assert.deepEqual([first.kind, first.action, first.waiting.zh], ['ticket', 'answer', '广东省'])
     assert.doesNotMatch(await county.cli('duty', 'list', '--lang', 'zh'), /请电话通知|复测|triage-\d/)
-    await county.cli('ticket', 'enter', first.id, 'retest asked for', '--text', '已断网并重装')
+    await county.cli('ticket', 'enter', first.id, 'retest asked for', '--host', 'all=cleaned', '--text', '已断网并重装')
     await until('the province has the answer', async () => (await cli('duty', 'list', '--lang', 'zh')).includes(`${county.name}已反馈`))
     await page.goto('/situation')
     await page
@@ -79,6 +79,7 @@ async function testTicket(stage, county) {
       .getByRole('link', { name: '复测' })
       .click()
     await sees('.ticket-answers', '已断网并重装')
+    await sees('.ticket-answers .host-outcome', '已清除')
   })
 }
 

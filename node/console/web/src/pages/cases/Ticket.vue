@@ -56,6 +56,10 @@ const retests = computed(() =>
     .filter((l) => l.what.en === 'retested')
     .map((l) => ({ ...l, passed: l.said?.['result']?.en === 'passed' })),
 )
+/** The notes with which the sender's program has added hosts. */
+const laterFindings = computed(() =>
+  view.campaign_hosts ? view.timeline.filter((l) => l.what.en === 'noted' && !l.who) : [],
+)
 const isFixing = computed(() => view.stage.en === 'fix')
 /** Whether the last assessment passed. In an assessment, an analyst verifies the findings. */
 const verified = computed(
@@ -135,6 +139,7 @@ const details = computed(() => {
       </ContentSection>
       <ContentSection :title="t('cases.description_label.ticket')" :note="view.asset?.name">
         <p v-if="view.text" class="prose reading">{{ view.text }}</p>
+        <p v-for="line in laterFindings" :key="line.id" class="prose reading">{{ line.text }}</p>
         <NoticeFields v-if="details" :fields="details" />
       </ContentSection>
       <CaseStory v-if="isStaff()" :view :title="t('case_story.hosts')" />

@@ -38,7 +38,7 @@ const statusKey = computed(() => {
       <button class="link" @click="recordOutcomes">{{ t('received_ticket.record_outcomes') }}…</button>
     </p>
     <div v-for="line in lines" :key="line.id">
-      <p class="prose">{{ line.text }}</p>
+      <p class="prose" translate="no">{{ line.text }}</p>
       <p class="note">{{ joinParts(nameOf(line.site), displayName(line.who), formatMinute(line.at)) }}</p>
     </div>
   </ContentSection>

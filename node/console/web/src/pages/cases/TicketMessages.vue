@@ -40,7 +40,7 @@ async function send() {
     <ol ref="list" tabindex="0" aria-live="polite">
       <li v-for="message in messages" :key="message.id" :class="{ ours: isFromOwnSide(message) }">
         <span class="note">{{ joinParts(displayName(message.who), formatMinute(message.at)) }}</span>
-        <p class="prose">{{ message.text }}</p>
+        <p class="prose" translate="no">{{ message.text }}</p>
       </li>
     </ol>
     <ErrorMessage :text="error" />

@@ -9,6 +9,7 @@ import SiteResults from './SiteResults.vue'
 import ValueList from './ValueList.vue'
 import { client, unwrap } from '../../api/client'
 import { joinParts } from '../../cases'
+import { isPhone } from '../../frame/phone'
 import { useAction, useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
 import PageHeader from '../../parts/PageHeader.vue'
@@ -77,6 +78,7 @@ async function submit(request: ActRequest) {
         </template>
         <template v-if="notice">
           <span class="answer">{{ answer }}</span>
+          <span v-if="isPhone && notice.reply?.outdated" class="answer warn">{{ t('notice.reply.outdated') }}</span>
           <span v-if="notice.warning" class="warn">{{ translateServerText(notice.warning) }}</span>
         </template>
         <template v-if="notice" #end>
