@@ -29,6 +29,7 @@ type Ability int
 const (
 	DeliverRecords Ability = iota
 	RefuseOldPeers
+	ConfirmRevocations
 )
 
 // table gives each ability its first level. The level 7 is that of release 0.7.0.
@@ -39,6 +40,8 @@ var table = [...]struct {
 }{
 	DeliverRecords: {Minimum, "deliver_records", "上报告警", "deliver alerts"},
 	RefuseOldPeers: {8, "refuse_old_peers", "拒收未签名的数据和旧版本的数据", "refuse unsigned data and old releases"},
+
+	ConfirmRevocations: {8, "confirm_revocations", "执行上级下达的站点吊销", "carry out a revocation from above"},
 }
 
 // Name returns the ability's name in the API.

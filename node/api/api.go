@@ -278,7 +278,7 @@ type Invite struct {
 type Site struct {
 	Site      string    `json:"site"`
 	Name      string    `json:"name"`
-	State     string    `json:"state"` // pending, approved, rejected, revoked
+	State     string    `json:"state"` // pending, approved, standby, moved, rejected, revoking, revoked
 	Reason    string    `json:"reason,omitempty"`
 	Requested time.Time `json:"requested"`
 	Decided   time.Time `json:"decided"`
@@ -289,7 +289,28 @@ type Site struct {
 	Since       time.Time `json:"since"`            // when the link's current state began
 
 	KeyRefused bool `json:"key_refused,omitempty" doc:"it tries to connect with a key that has been replaced"`
+
+	Parent     string       `json:"parent,omitempty" doc:"of a site further down whose revocation was ordered"`
+	WaitingFor *AwaitedSite `json:"waiting_for,omitempty" doc:"in the state revoking: who has yet to cut the site off"`
 }
+
+// SiteRevoking is the state of a site whose revocation has been ordered, and is not yet confirmed by its parent.
+const SiteRevoking = "revoking"
+
+// AwaitedSite is the parent that has yet to confirm a revocation.
+type AwaitedSite struct {
+	Site  string `json:"site"`
+	Name  string `json:"name,omitempty"`
+	Cause string `json:"cause" enum:"unconfirmed,offline,one_way,old_release" doc:"with the last two, revoke the site there"`
+}
+
+// The causes of an [AwaitedSite].
+const (
+	AwaitedUnconfirmed = "unconfirmed"
+	AwaitedOffline     = "offline"
+	AwaitedOneWay      = "one_way"
+	AwaitedOldRelease  = "old_release"
+)
 
 // Decision is the body of approve, reject and revoke.
 type Decision struct {

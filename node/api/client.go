@@ -110,6 +110,7 @@ func (c *Client) RejectSite(ctx context.Context, site, reason string) (Site, err
 }
 
 // RevokeSite ends the membership of an approved site: its sessions are closed and no new ones are accepted.
+// A site further down is in the state [SiteRevoking] until its parent has confirmed that.
 func (c *Client) RevokeSite(ctx context.Context, site, reason string) (Site, error) {
 	return Post[Site](ctx, c, FillRoute(RouteSiteRevoke, site), Decision{Reason: reason})
 }

@@ -76,6 +76,7 @@ type Tree struct {
 	moduleUplinks map[link.Kind]Uplink
 	folders       *folders // the links that are made of files
 	peerSettings  peerSettings
+	revocations   revocationIndex
 
 	mu      sync.Mutex
 	ctx     context.Context // parent context of the served sessions; nil before and after run

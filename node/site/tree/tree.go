@@ -235,6 +235,12 @@ func (t *Tree) loop(ctx context.Context) error {
 			EveryNode: true,
 			Watch:     []background.Watch{t.formerRoots.collection.Watch},
 		}),
+		"revocations": runJob(background.Job{
+			Name:  "carry out revocations",
+			Pass:  t.carryOutRevocations,
+			Watch: []background.Watch{t.LastingLog.Watch, t.Register.Changed, t.Lineage.Changed},
+			Pause: revocationPause,
+		}),
 		"roll": runJob(background.Job{
 			Name:  "remove revoked nodes",
 			Pass:  background.Every(time.Minute, t.removeRevokedNodes),

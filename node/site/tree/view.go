@@ -60,19 +60,24 @@ func (t *Tree) ListStoredInvites() (invites []*wire.Invite, err error) {
 	return invites, err
 }
 
-// Sites lists the child sites. It omits the counties that only have the default direct route here, unless they use it.
+// Sites lists the child sites, and the sites further down whose revocation was ordered. It omits the counties that only
+// have the default direct route here, unless they use it.
 func (t *Tree) Sites(context.Context) ([]api.Site, error) {
-	return t.listSites(func(m *wire.Member) bool { return !t.hasOnlyDefaultRoute(m) || m.GetLink().GetOnline() })
+	list, err := t.listSites(func(m *wire.Member) bool { return !t.hasOnlyDefaultRoute(m) || m.GetLink().GetOnline() })
+	if err != nil {
+		return nil, err
+	}
+	return t.addRevocations(list)
 }
 
-// RegisteredSites is like Sites, but omits none.
+// RegisteredSites lists the sites as the register has them.
 func (t *Tree) RegisteredSites() ([]api.Site, error) {
 	return t.listSites(func(*wire.Member) bool { return true })
 }
 
 // hasOnlyDefaultRoute reports whether a site is in the register only because it has, or had, the default direct route.
 func (t *Tree) hasOnlyDefaultRoute(m *wire.Member) bool {
-	hasOtherParent := m.GetState() == wire.EnrolMoved || (m.GetState() == wire.EnrolApproved && m.GetStandby())
+	hasOtherParent := m.GetState() == wire.EnrolMoved || m.GetStandby()
 	place := t.Lineage.Document().Place(identity.Site(m.GetSite()))
 	return hasOtherParent && len(m.GetInviteId()) == 0 && !place.IsOrdered()
 }
@@ -86,6 +91,9 @@ func (t *Tree) listSites(include func(*wire.Member) bool) ([]api.Site, error) {
 				continue
 			}
 			s := apiSiteOf(m)
+			if m.GetStandby() && s.State == "revoked" { // only its way through this site has ended
+				s.State = "moved"
+			}
 			s.KeyRefused = s.State == "approved" && t.isKeyRefused(s.Site, s.Link == "online", s.Since)
 			list = append(list, s)
 		}
@@ -94,7 +102,7 @@ func (t *Tree) listSites(include func(*wire.Member) bool) ([]api.Site, error) {
 	return list, err
 }
 
-// Decide approves, rejects or revokes a child.
+// Decide approves or rejects a child, or revokes any site below.
 func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.Site, error) {
 	site, err := identity.ParseSite(code)
 	if err != nil {
@@ -107,21 +115,20 @@ func (t *Tree) Decide(ctx context.Context, code, decision, reason string) (api.S
 	case "rejected":
 		err = t.Register.Reject(ctx, d)
 	default:
-		err = t.Register.Revoke(ctx, d)
+		err = t.revoke(ctx, d)
 	}
 	if err != nil {
 		return api.Site{}, api.LedgerProblem(err)
 	}
 	t.WaitApplied(ctx)
-	var out api.Site
-	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		m, err := register.MemberOf(b, wire.PurposeSite, site, "")
-		if m != nil {
-			out = apiSiteOf(m)
-		}
-		return err
-	})
-	return out, err
+	list, err := t.Sites(ctx)
+	if err != nil {
+		return api.Site{}, err
+	}
+	if i := slices.IndexFunc(list, func(s api.Site) bool { return s.Site == site.String() }); i >= 0 {
+		return list[i], nil
+	}
+	return api.Site{}, api.Problemf(api.CodeNotFound, "", "no site %s below this one", site)
 }
 
 // locateChild lists the other nodes of this site that an online child may be connected to. The node that receives the

@@ -144,9 +144,7 @@ func (m *Module) reassignWork(ctx context.Context, from, to string) (err error) 
 func (m *Module) revokeSite(ctx context.Context, code, reason string, restoredAt time.Time) (bool, error) {
 	sites, err := m.tree.RegisteredSites()
 	needsRevoking := func(s api.Site) bool {
-		// A standby site has another parent, and uses this site only as its backup parent.
-		isActive := s.State == "approved" || s.State == "standby"
-		return s.Site == code && isActive && s.Requested.Before(restoredAt)
+		return s.Site == code && s.State == "approved" && s.Requested.Before(restoredAt)
 	}
 	if err != nil || !slices.ContainsFunc(sites, needsRevoking) {
 		return false, err

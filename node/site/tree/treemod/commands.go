@@ -2,8 +2,12 @@ package treemod
 
 import (
 	"context"
+	"errors"
 	"fmt"
+	"slices"
+	"time"
 
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 )
@@ -39,7 +43,7 @@ func siteApproveCommand() command.Command {
     fengsui site approve 440106` + command.NodeFlagsHelp,
 		Run: siteDecisionRunner(func(c *api.Client, ctx context.Context, site, _ string) (api.Site, error) {
 			return c.ApproveSite(ctx, site)
-		}, false /* hasReason */, nil /* confirm */),
+		}, false /* hasReason */),
 	}
 }
 
@@ -49,21 +53,89 @@ func siteRejectCommand() command.Command {
 		Help: `The site is told the reason.
 
     fengsui site reject 440106 --reason "ask again after the move"` + command.NodeFlagsHelp,
-		Run: siteDecisionRunner((*api.Client).RejectSite, true /* hasReason */, nil /* confirm */),
+		Run: siteDecisionRunner((*api.Client).RejectSite, true /* hasReason */),
 	}
 }
 
 func siteRevokeCommand() command.Command {
 	return command.Command{
-		Name: "site revoke", Args: "CODE [--reason TEXT] [--yes] [--json]", Summary: "revoke a site's membership",
-		Help: `Its sessions are closed and no new ones are accepted. What it delivered before stays.
+		Name:    "site revoke",
+		Args:    "CODE [--reason TEXT] [--timeout 30s] [--yes] [--json]",
+		Summary: "revoke a site's membership",
+		Help: `Run it at any site above. The site's sessions are closed and no new ones are accepted. What it delivered before stays.
+A site further down is cut off by its parent. Until the parent confirms that, the state is ` + "`revoking`" + `, and the exit code is 1.
+The order stands after the command has ended.
 
     fengsui site revoke 440106 --reason "keys lost"` + command.NodeFlagsHelp,
-		Run: siteDecisionRunner((*api.Client).RevokeSite, true /* hasReason */, func(f *command.Flags) error {
-			return f.Confirm("Site %s will be revoked. Its link closes at once, and nothing more arrives from it or through it.\nIt needs a new invitation to join again.",
-				f.Args[0])
-		}),
+		Run: runSiteRevoke,
 	}
+}
+
+func runSiteRevoke(ctx context.Context, e command.Env, args []string) error {
+	f := command.NewFlags(e).ForNode()
+	reason := f.String("reason", "", "told to the site")
+	timeout := f.Duration("timeout", 30*time.Second, "how long to wait")
+	c, err := f.ParseAndDial(args, 1, 1, "one site code, such as 440106")
+	if err != nil {
+		return err
+	}
+	if err := f.Confirm("Site %s will be revoked. Its parent closes its link, and nothing more arrives from it or through it.\n"+
+		"It needs a new invitation to join again.", f.Args[0]); err != nil {
+		return err
+	}
+	s, err := c.RevokeSite(ctx, f.Args[0], *reason)
+	if err != nil {
+		return err
+	}
+	deadline := time.Now().Add(*timeout)
+	for s.WaitingFor != nil && s.WaitingFor.Cause == api.AwaitedUnconfirmed && time.Now().Before(deadline) {
+		task.Sleep(ctx, treePollInterval) // if ctx ends, the next request fails
+		s, err = findSite(ctx, c, s.Site)
+		if err != nil {
+			return fmt.Errorf("the order remains in effect; checking its progress: %w", err)
+		}
+	}
+	if err := printDecidedSite(f, s); err != nil || s.State == "revoked" {
+		return err
+	}
+	return fmt.Errorf("%s is not cut off yet: %w. The order stands: see fengsui site list", s.Site, explainWait(s))
+}
+
+// explainWait says why a site whose revocation was ordered is not revoked.
+func explainWait(s api.Site) error {
+	if s.WaitingFor == nil {
+		return errors.New("it has joined again")
+	}
+	parent := s.WaitingFor.Site
+	switch s.WaitingFor.Cause {
+	case api.AwaitedOldRelease:
+		return fmt.Errorf("%s runs a release that cannot confirm it: run `fengsui site revoke %s` there", parent, s.Site)
+	case api.AwaitedOneWay:
+		return fmt.Errorf("no order reaches %s: run `fengsui site revoke %s` there", parent, s.Site)
+	case api.AwaitedOffline:
+		return fmt.Errorf("waiting for %s, which is offline", parent)
+	}
+	return fmt.Errorf("waiting for %s to confirm it", parent)
+}
+
+func findSite(ctx context.Context, c *api.Client, code string) (api.Site, error) {
+	sites, err := c.Sites(ctx)
+	if err != nil {
+		return api.Site{}, err
+	}
+	if i := slices.IndexFunc(sites, func(s api.Site) bool { return s.Site == code }); i >= 0 {
+		return sites[i], nil
+	}
+	return api.Site{}, api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are",
+		"no site %s below this one", code)
+}
+
+func printDecidedSite(f *command.Flags, s api.Site) error {
+	if *f.JSON {
+		return command.PrintJSON(f.Env.Stdout, s)
+	}
+	f.Env.Printf("%s %s %s\n", s.Site, s.Name, command.Word(s.State))
+	return nil
 }
 
 func siteRenewRootCommand() command.Command {
@@ -95,12 +167,11 @@ signed by the old one and sent down the tree. Both are trusted for a year; every
 	}
 }
 
-// siteDecisionRunner returns the Run function of approve, reject and revoke. call gets the site code and the reason.
-// hasReason adds the --reason flag, and confirm, if not nil, asks the user first.
+// siteDecisionRunner returns the Run function of approve and reject. call gets the site code and the reason. hasReason
+// adds the --reason flag.
 func siteDecisionRunner(
 	call func(*api.Client, context.Context, string, string) (api.Site, error),
 	hasReason bool,
-	confirm func(*command.Flags) error,
 ) func(context.Context, command.Env, []string) error {
 	return func(ctx context.Context, e command.Env, args []string) error {
 		f := command.NewFlags(e).ForNode()
@@ -112,28 +183,19 @@ func siteDecisionRunner(
 		if err != nil {
 			return err
 		}
-		if confirm != nil {
-			if err := confirm(f); err != nil {
-				return err
-			}
-		}
 		s, err := call(c, ctx, f.Args[0], *reason)
 		if err != nil {
 			return err
 		}
-		if *f.JSON {
-			return command.PrintJSON(e.Stdout, s)
-		}
-		e.Printf("%s %s %s\n", s.Site, s.Name, command.Word(s.State))
-		return nil
+		return printDecidedSite(f, s)
 	}
 }
 
 func siteListCommand() command.Command {
 	return command.Command{
 		Name: "site list", Args: "[--json]", Summary: "list the sites directly below this one",
-		Help: `Every site that ever asked to join, with its state and its link. ` + "`fengsui topology show`" +
-			` shows the whole subtree.
+		Help: `Every site that ever asked to join, with its state and its link, and the sites further down whose revocation was ordered.
+` + "`fengsui topology show`" + ` shows the whole subtree.
 
     fengsui site list` + command.NodeFlagsHelp,
 		Run: func(ctx context.Context, e command.Env, args []string) error {
@@ -158,8 +220,11 @@ func siteListCommand() command.Command {
 	}
 }
 
-// siteRemark returns the note shown for a site: a warning if its key was refused, or else the reason for its state.
+// siteRemark returns the note shown for a site: what it waits for, a warning, or else the reason for its state.
 func siteRemark(e command.Env, s api.Site) string {
+	if s.WaitingFor != nil {
+		return e.Message(explainWait(s).Error())
+	}
 	if s.KeyRefused {
 		return e.T("it connects with a replaced key, as after restoring an older backup: if that is your site, revoke it and invite it again")
 	}
@@ -181,25 +246,18 @@ func siteShowCommand() command.Command {
 			if err != nil {
 				return err
 			}
-			sites, err := c.Sites(ctx)
+			s, err := findSite(ctx, c, f.Args[0])
 			if err != nil {
 				return err
 			}
-			for _, s := range sites {
-				if s.Site != f.Args[0] {
-					continue
-				}
-				if *f.JSON {
-					return command.PrintJSON(e.Stdout, s)
-				}
-				// Link is online, offline or never. Holder is the node that holds the link to the site.
-				return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State),
-					"reason", siteRemark(e, s), "fingerprint", s.Fingerprint,
-					"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided),
-					"link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
+			if *f.JSON {
+				return command.PrintJSON(e.Stdout, s)
 			}
-			return api.Problemf(api.CodeNotFound, "`fengsui site list` shows those there are",
-				"no site %s below this one", f.Args[0])
+			// Link is online, offline or never. Holder is the node that holds the link to the site.
+			return command.PrintPairs(e.Stdout, "site", s.Site, "name", s.Name, "state", command.Word(s.State),
+				"reason", siteRemark(e, s), "fingerprint", s.Fingerprint,
+				"requested", command.FormatTime(s.Requested), "decided", command.FormatTime(s.Decided),
+				"link", command.Word(s.Link), "since", command.FormatTime(s.Since), "held by", s.Holder)
 		},
 	}
 }

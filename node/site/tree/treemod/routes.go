@@ -74,7 +74,7 @@ func SiteRoutes(r *api.Router, sites SiteService) {
 		Path:    api.RouteSites,
 		ID:      "sites",
 		Need:    user.RightViewSite,
-		Summary: "The child sites in the register",
+		Summary: "The child sites in the register, and the revocations ordered further down",
 	}, func(ctx context.Context, _ *api.NoInput) ([]api.Site, error) {
 		return sites.Sites(ctx)
 	})
@@ -85,7 +85,7 @@ func SiteRoutes(r *api.Router, sites SiteService) {
 	for _, d := range []struct{ path, id, state, summary string }{
 		{api.RouteSiteApprove, "approve-site", "approved", "Admit a child site that asked for it"},
 		{api.RouteSiteReject, "reject-site", "rejected", "Turn a request down"},
-		{api.RouteSiteRevoke, "revoke-site", "revoked", "End the membership of a site"},
+		{api.RouteSiteRevoke, "revoke-site", "revoked", "Cut off a site below; it is `revoking` until its parent confirms"},
 	} {
 		o := api.Operation{Method: "POST", Path: d.path, ID: d.id, Need: user.RightSites, Summary: d.summary}
 		if d.state != "rejected" {

@@ -10,6 +10,7 @@ import SiteActions from './sites/SiteActions.vue'
 import SiteDecisionDialog from './sites/SiteDecisionDialog.vue'
 import {
   approveSiteDecision,
+  describeRevocationWait,
   rejectSiteDecision,
   resumeStreamDecision,
   revokeSiteDecision,
@@ -94,9 +95,13 @@ const joinRequests = computed(() => (registrations.value ?? []).filter((s) => s.
 const resumeDecisions = computed(() =>
   tree.streams.filter((stream) => stream.halted && codes.value.includes(stream.origin)).map(resumeStreamDecision),
 )
-const revocable = computed(
-  () => hasRight('sites') && registrations.value?.some((s) => s.site === code.value && s.state === 'approved'),
-)
+const waitingRevocations = computed(() => (registrations.value ?? []).filter((s) => s.waiting_for))
+/** Whether the shown site can be revoked here. A site that only fails over to this one belongs to another parent. */
+const revocable = computed(() => {
+  const isWaiting = waitingRevocations.value.some((s) => s.site === code.value)
+  const isGuest = !!tree.root?.parent && site.value?.role === 'backup' && site.value.parent === tree.root.site
+  return hasRight('sites') && !isOwnSite() && !site.value?.foreign && !isWaiting && !isGuest
+})
 /**
  * Whether the shown site can be given another parent. Only the top site may do that, and only for a site at least two
  * tiers below it.
@@ -158,6 +163,10 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
             {{ t('sites.approve.verb') }}…
           </button>
         </template>
+      </p>
+      <p v-for="s in waitingRevocations" :key="s.site" class="waits">
+        <b>{{ t('sites.revoking.title', { name: s.name || s.site }) }}</b>
+        <span class="second">{{ describeRevocationWait(s) }}</span>
       </p>
       <p v-for="(d, i) in resumeDecisions" :key="i" class="waits">
         <b>{{ d.name }}</b>

@@ -19,8 +19,8 @@ const reason = ref('')
 const textOf = (what: string) => t(`sites.${decision.kind}.${what}`, { name: decision.name })
 
 async function carryOut() {
-  await decision.carryOut(reason.value)
-  toast(textOf('done'))
+  const result = await decision.carryOut(reason.value)
+  toast(decision.describePending?.(result) || textOf('done'))
   emit('close')
 }
 </script>

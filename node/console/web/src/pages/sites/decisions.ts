@@ -14,6 +14,8 @@ export interface SiteDecision {
   /** The text that the user must type to confirm, when a site or a key would be lost. */
   confirm?: string
   carryOut: (reason: string) => Promise<unknown>
+  /** Returns what the result of `carryOut` still waits for, or '' if the decision has taken effect. */
+  describePending?: (result: unknown) => string
 }
 
 const { t } = i18n.global
@@ -47,7 +49,15 @@ export const revokeSiteDecision = (s: TreeSite): SiteDecision => ({
   ],
   confirm: s.site,
   carryOut: (reason) => unwrap(client.POST('/api/v1/sites/{site}/revoke', requestOptions(s.site, reason))),
+  describePending: (result) => describeRevocationWait(result as Schemas['Site']),
 })
+
+/** Says for which parent a revocation waits, and why. It returns '' if none waits. */
+export function describeRevocationWait({ site, waiting_for: parent }: Schemas['Site']): string {
+  if (!parent) return ''
+  const command = `fengsui site revoke ${site}`
+  return t(`sites.revoking.${parent.cause}`, { parent: parent.name || parent.site, command })
+}
 
 export const removeNodeDecision = (s: TreeSite, node: string): SiteDecision => ({
   kind: 'remove',

@@ -167,7 +167,18 @@ export default {
       standby: ['{name}可以改走本级', '{name} can fail over to this site'],
       approved: ['同意{name}加入', '{name} was approved'],
       rejected: ['拒绝{name}加入：', '{name} was rejected:'],
+      revoking: ['已下令{name}退出级联：', 'The revocation of {name} was ordered:'],
       revoked: ['{name}退出级联：', '{name} was revoked:'],
+    },
+    revoking: {
+      title: ['{name}尚未断开', '{name} is not cut off yet'],
+      unconfirmed: ['等待{parent}确认', 'Waiting for {parent} to confirm the revocation'],
+      offline: ['等待{parent}确认，该站点已失联', 'Waiting for {parent}, which is offline'],
+      one_way: ['指令无法送达{parent}，请在该站点执行 {command}', 'No order reaches {parent}: run {command} there'],
+      old_release: [
+        '{parent}运行的版本无法确认，请在该站点执行 {command}',
+        '{parent} runs a release that cannot confirm it: run {command} there',
+      ],
     },
     halted: ['记录与其签名不一致，已停止接收', 'no longer accepted: its records do not match its signature'],
     reason: ['理由（记入审计）', 'Reason (recorded in the audit log)'],
@@ -208,8 +219,8 @@ export default {
         'Its alerts will no longer be received | Alerts from its {n} sites will no longer be received',
       ],
       pending: [
-        '链路立即断开，{n} 条待上报记录留在当地',
-        'The link closes immediately; {n} pending records stay at that site',
+        '其上级断开链路，{n} 条待上报记录留在当地',
+        'Its parent closes the link; {n} pending records stay at that site',
       ],
       then: [
         '当地检测和封禁照常，规则不再更新',
