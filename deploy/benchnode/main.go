@@ -12,11 +12,12 @@
 // The part "soak" (`make soak-node`) runs a node alone for a long time, and fails unless its memory and files stop
 // growing.
 //
-// Five subcommands have flags of their own. "tree" (`make bench NAME=tree`) measures what an alert costs in a tree of
+// Six subcommands have flags of their own. "tree" (`make bench NAME=tree`) measures what an alert costs in a tree of
 // sites, beside an earlier release. "orders" (`make bench NAME=orders`) measures what an order costs when many stand.
 // "budgets" (`make budgets`) holds the counts of whole nodes against their budgets. "collection"
 // (`make bench NAME=collection`) holds the memory of a probe and of an agent against their share of a host. "flood"
-// (`make bench NAME=flood`) times the verdicts of a small site after a flood of alerts.
+// (`make bench NAME=flood`) times the verdicts of a small site after a flood of alerts. "firewall"
+// (`make bench NAME=firewall`) measures what another program's change to nftables costs, beside release 0.7.0.
 package main
 
 import (
@@ -83,7 +84,7 @@ func main() {
 func run(ctx context.Context) error {
 	subcommands := map[string]func(context.Context, []string) error{
 		"tree": compareTrees, "orders": compareOrders, "budgets": checkBudgets, "collection": checkCollection,
-		"flood": checkFlood,
+		"flood": checkFlood, "firewall": compareFirewallChanges,
 	}
 	if len(os.Args) > 1 && subcommands[os.Args[1]] != nil {
 		return subcommands[os.Args[1]](ctx, os.Args[2:])

@@ -58,6 +58,11 @@ FACT_DIR ?= $(CURDIR)/.cache/facts-$(FACT_EVENTS)
 bench-facts: ## as root: search FACT_EVENTS events for 1 and for 50 facts during capture; the store stays in FACT_DIR
 	FENGSUI_FACT_EVENTS=$(FACT_EVENTS) FENGSUI_FACT_DIR=$(FACT_DIR) $(AS_SHIPPED) -run '^$$' -bench '^BenchmarkFactSearch$$' -benchtime 2x -timeout 60m ./node/internal/integration
 
+bench-firewall: $(if $(BENCH_PROGRAM),,build) $(or $(EARLIER),$(LAST_RELEASE)) ## as root: the CPU time for a change to another table beside 65,536 entries; at most a twentieth of that of 0.7.0 (EARLIER=program)
+	@$(MAKE) --no-print-directory debian DEBIAN="iproute2 nftables"
+	@grep -m1 'model name' /proc/cpuinfo || true
+	$(GO_RUN) ./deploy/benchnode firewall -program $(or $(BENCH_PROGRAM),bin/fengsui) -earlier $(or $(EARLIER),$(LAST_RELEASE))
+
 bench-go: ## every Go benchmark, for half a second each
 	@go version; grep -m1 'model name' /proc/cpuinfo || true
 	go test -run '^$$' -bench . -benchmem -benchtime 0.5s ./...

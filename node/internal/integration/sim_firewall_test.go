@@ -31,7 +31,7 @@ func (f *simFirewall) Apply(_ context.Context, blocks []policy.Block) error {
 	switch {
 	case !f.isOn:
 		return enforce.ErrOff
-	case len(blocks) > f.capacity:
+	case len(blocks) > f.capacity+policy.IsolationsMax:
 		return enforce.ErrUnsafeList
 	case f.fault == nil:
 		f.blocks = blocks

@@ -20,7 +20,7 @@ func (s *Service) readInstalled(place *policy.Place) {
 		return
 	}
 	saved, _, _ := s.savedSelections.Get(s.cfg.Site, s.cfg.Node) // An unreadable store must not prevent blocking.
-	for _, prefix := range saved[:min(len(saved), place.Limit)] {
+	for _, prefix := range saved[:min(len(saved), place.Limit+policy.IsolationsMax)] {
 		place.InForce = append(place.InForce, policy.Block{Prefix: prefix})
 	}
 }

@@ -9,11 +9,12 @@
 // Applying a list replaces the sets' members in one kernel transaction, so a packet sees either the old list or the new
 // one. Recreating the whole table would also be one transaction, but the kernel lets packets through while chains are
 // unhooked and hooked again. The table is therefore recreated only if it is missing or has been altered. Afterwards the
-// table is read back and compared, and a list counts as in force only if they match.
+// table is read back and compared, and a list counts as in force only if they match. For the members of a long list,
+// the kernel's acknowledgement is enough.
 //
 // A temporary block is a set member with a timeout, so the kernel ends it even while no node runs. [Enforcer.Run]
-// checks every second whether the firewall has changed. If our table has, Run rewrites it and records the [Gap]. Run
-// also recomputes the timeouts when the clock has been set.
+// reads the kernel's notifications every second. If one names our table, or some were lost, Run compares the table,
+// rewrites it if it differs, and records the [Gap]. Run also recomputes the timeouts when the clock has been set.
 //
 // Apply returns a [Refusal] if the process lacks CAP_NET_ADMIN, the mode is off, the kernel has no nf_tables, or the
 // list would harm the node itself. Its text is shown to the list's issuer.

@@ -107,7 +107,7 @@ type kernel interface {
 	update(u setUpdate, l layout) error
 	read() (tableState, error)      // errNoTable if the table does not exist
 	readRules() (tableState, error) // like read, without the ranges
-	generation() (uint32, error)    // changes with every transaction on any table, but not when an element times out
+	takeTouched() bool              // whether another program may have changed the table since the last call
 	remove() error                  // nil if the table does not exist
 	close() error
 }
@@ -149,7 +149,7 @@ type Enforcer struct {
 	stateSince   time.Time
 	closed       bool
 
-	generation uint32 // the firewall's generation when the table was last found intact
+	isSuspect  bool // another program may have changed the table since it was last found intact
 	lastIntact time.Time
 	outage     *outage // the current loss of the blocks; nil while the table is intact
 	gaps       []Gap
@@ -283,7 +283,7 @@ func (e *Enforcer) applyLocked(blocks []policy.Block) error {
 		return err
 	}
 	e.retryList = nil
-	if e.lastWrite != nil && e.firewallChangedLocked() {
+	if e.lastWrite != nil && e.isSuspectLocked() {
 		// Check the table before it is overwritten, so that a gap is recorded even if the new list ends it.
 		e.inspectLocked()
 	}
@@ -344,10 +344,10 @@ func (e *Enforcer) Status() Status {
 	return status
 }
 
-// readEntriesLocked lists the prefixes that the kernel blocks. It reads the sets only if any table has changed since
-// they were found intact, because that takes long with many entries.
+// readEntriesLocked lists the prefixes that the kernel blocks. It reads the sets only if another program may have
+// changed them, because that takes long with many entries.
 func (e *Enforcer) readEntriesLocked() (tableState, []netip.Prefix) {
-	if e.outage == nil && !e.firewallChangedLocked() {
+	if e.outage == nil && !e.isSuspectLocked() {
 		if table, err := e.kernel.readRules(); err == nil && e.compareRules(table) == nil {
 			e.addCountersLocked(table)
 			return table, listPrefixes(e.lastWrite.ranges, time.Since(e.lastWrite.began))

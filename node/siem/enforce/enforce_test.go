@@ -88,7 +88,7 @@ func TestGuardRefusesListsThatHurtTheNode(t *testing.T) {
 		t.Errorf("invalid prefix: %v", err)
 	}
 	if err := checkSafe(make([]netip.Prefix, entriesMax+1),
-		false); !errors.Is(err, ErrUnsafeList) || !strings.Contains(err.Error(), "65537 entries") {
+		false); !errors.Is(err, ErrUnsafeList) || !strings.Contains(err.Error(), "69633 entries") {
 		t.Errorf("long list: %v", err)
 	}
 }
@@ -127,7 +127,6 @@ type fakeKernel struct {
 	replaced int
 
 	noTimeouts bool
-	reads      uint32
 }
 
 func (k *fakeKernel) replace(r []addrRange, l layout, build bool) error {
@@ -159,11 +158,8 @@ func (k *fakeKernel) readRules() (tableState, error) { return k.read() }
 
 func (*fakeKernel) update(setUpdate, layout) error { return ErrUnsupported }
 
-// generation is never the same twice, so that every check reads the table.
-func (k *fakeKernel) generation() (uint32, error) {
-	k.reads++
-	return k.reads, nil
-}
+// takeTouched makes every check read the table.
+func (*fakeKernel) takeTouched() bool { return true }
 
 func (k *fakeKernel) remove() error { k.state = nil; return k.fail }
 func (k *fakeKernel) close() error  { return nil }

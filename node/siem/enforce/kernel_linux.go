@@ -30,6 +30,8 @@ type netfilter struct {
 	table  *nftables.Table
 	conn   *nftables.Conn
 	socket *netlink.Conn // the socket underlying conn
+
+	monitor *monitor
 }
 
 // openTable connects to nftables, to manage one table. With config.NamespacePrivate it does so in a new, empty network
@@ -43,7 +45,7 @@ func openTable(namespace, table string) (kernel, error) {
 	if err := open(); err != nil {
 		return nil, errors.Join(err, k.close())
 	}
-	return &withBridges{netfilter: k, bridge: &netfilter{bridgeTable(table), k.conn, k.socket}}, nil
+	return &withBridges{netfilter: k, bridge: &netfilter{bridgeTable(table), k.conn, k.socket, k.monitor}}, nil
 }
 
 func (n *netfilter) open() error {
@@ -62,8 +64,11 @@ func (n *netfilter) open() error {
 	if _, err := findTable(conn, n.table); err != nil && !errors.Is(err, errNoTable) {
 		return translateError(err)
 	}
-	return nil
+	n.monitor, err = openMonitor(n.table.Name, n.generation)
+	return translateError(err)
 }
+
+func (n *netfilter) takeTouched() bool { return n.monitor.takeTouched() }
 
 // translateError converts the kernel's errors for missing privileges or missing support to a Refusal.
 func translateError(err error) error {
@@ -133,13 +138,17 @@ func (n *netfilter) close() error {
 	if n.conn == nil {
 		return nil
 	}
-	return n.conn.CloseLasting()
+	if n.monitor == nil {
+		return n.conn.CloseLasting()
+	}
+	return errors.Join(n.monitor.socket.Close(), n.conn.CloseLasting())
 }
 
 func (n *netfilter) remove() error {
 	if err := n.resetSocket(); err != nil {
 		return err
 	}
+	n.monitor.stop()
 	return deleteTable(n.conn, n.table)
 }
 
@@ -192,9 +201,9 @@ func (n *netfilter) replace(ranges []addrRange, l layout, recreate bool) error {
 		}
 	}
 	if recreate {
-		return flushNewTable(n.conn)
+		return n.monitor.commit(func() error { return flushNewTable(n.conn) })
 	}
-	return translateError(n.conn.Flush())
+	return translateError(n.monitor.commit(n.conn.Flush))
 }
 
 func (n *netfilter) update(u setUpdate, l layout) error {
@@ -204,7 +213,7 @@ func (n *netfilter) update(u setUpdate, l layout) error {
 	if err := n.queueUpdate(u, l); err != nil {
 		return err
 	}
-	return translateError(n.conn.Flush())
+	return translateError(n.monitor.commit(n.conn.Flush))
 }
 
 func (n *netfilter) queueUpdate(u setUpdate, l layout) (err error) {

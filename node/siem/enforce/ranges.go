@@ -16,14 +16,15 @@ import (
 // These limits apply to a list of addresses to block. A list is refused if it is too long, or if it would block large
 // parts of the internet.
 const (
-	entriesMax      = 1 << 16 // a kernel transaction of about 5 MB
-	minPrefixBitsV4 = 8       // shorter prefixes are refused
+	blocksMax       = 1 << 16
+	entriesMax      = blocksMax + policy.IsolationsMax // a kernel transaction of about 5 MB
+	minPrefixBitsV4 = 8                                // shorter prefixes are refused
 	minPrefixBitsV6 = 16
 	refusalSuffix   = "; nothing of the list was applied"
 )
 
-// Capacity returns the number of entries that a list may have.
-func (*Enforcer) Capacity() int { return entriesMax }
+// Capacity returns the number of entries that a list may have beside its isolations.
+func (*Enforcer) Capacity() int { return blocksMax }
 
 // checkSafe refuses lists that would harm the node itself. checkOwnAddrs is set if the list is enforced in the host's
 // network namespace, where this machine's own addresses must not be blocked.

@@ -74,7 +74,7 @@ func (e *Enforcer) repairLocked() (needsReapply bool) {
 	if e.kernel == nil {
 		return false
 	}
-	if w := e.lastWrite; e.outage == nil && w != nil && (e.firewallChangedLocked() || w.isUnread && time.Since(w.readAt) > readBackInterval) {
+	if w := e.lastWrite; e.outage == nil && w != nil && (e.isSuspectLocked() || w.isUnread && time.Since(w.readAt) > readBackInterval) {
 		e.inspectLocked()
 	}
 	// Retry the newer list that Apply could not write.
@@ -107,17 +107,15 @@ func (e *Enforcer) repairLocked() (needsReapply bool) {
 	return true // block lists that had expired by the old clock may be valid again
 }
 
-// firewallChangedLocked reports whether any nftables table has changed since the enforcer's table was last found
-// intact. It compares only the kernel's generation counter, which costs one netlink message however many blocks there
-// are.
-func (e *Enforcer) firewallChangedLocked() bool {
+// isSuspectLocked reports whether another program may have changed the table since it was last found intact. Its cost
+// does not depend on the number of blocks.
+func (e *Enforcer) isSuspectLocked() bool {
 	now := e.cfg.Now()
-	generation, err := e.kernel.generation()
-	if err != nil || generation != e.generation {
-		return true
+	e.isSuspect = e.kernel.takeTouched() || e.isSuspect
+	if !e.isSuspect {
+		e.lastIntact = now
 	}
-	e.lastIntact = now
-	return false
+	return e.isSuspect
 }
 
 // inspectLocked reads the table back, and begins an outage if it is not as it was written.
@@ -186,7 +184,7 @@ func appendGap(gaps []Gap, gap Gap) []Gap {
 	return gaps[max(0, len(gaps)-maxGaps):]
 }
 
-// writeLocked puts blocks into the kernel and reads them back.
+// writeLocked puts blocks into the kernel and checks the table.
 func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	table, err := e.kernel.readRules()
 	if err == nil {
@@ -208,7 +206,7 @@ func (e *Enforcer) writeLocked(blocks []policy.Block) error {
 	if err != nil {
 		return e.addNodeName(err)
 	}
-	if _, err := e.verifyLocked(); err != nil {
+	if err := e.checkWriteLocked(); err != nil {
 		return e.addNodeName(err)
 	}
 	e.endOutageLocked()

@@ -51,8 +51,6 @@ func (e *Enforcer) updateLocked(blocks []policy.Block) bool {
 			return false
 		}
 		w.recent = recent
-		// Any further transaction came from another program, and makes the next check read the table.
-		e.generation++
 		w.lag = max(w.lag, time.Since(began))
 		w.isUnread = true
 		w.replaceRanges(removed, added)

@@ -14,6 +14,8 @@ const (
 	// readAttempts is above one because the kernel lists a long set in several messages, and may skip an element if
 	// another times out in between.
 	readAttempts = 3
+	// maxReadBackRanges is the length up to which a list is read back after every whole write.
+	maxReadBackRanges = 1000
 )
 
 // tableWrite records the last write to the kernel's nftables table. The table enforces the blocks as address ranges,
@@ -73,17 +75,28 @@ func (w *tableWrite) matches(got []addrRange, minAge, maxAge time.Duration) bool
 	return len(got) == 0
 }
 
+// checkWriteLocked checks the table after a whole write. The time to read a set grows faster than the set, so the
+// kernel's acknowledgement counts for the members of long ones, unless another program has been at the table.
+func (e *Enforcer) checkWriteLocked() error {
+	if len(e.lastWrite.ranges) > maxReadBackRanges && e.outage == nil && !e.isSuspectLocked() {
+		if table, err := e.kernel.readRules(); err == nil && e.compareRules(table) == nil {
+			e.lastWrite.readAt = time.Now()
+			return nil
+		}
+	}
+	_, err := e.verifyLocked()
+	return err
+}
+
 // verifyLocked reads the table back and compares it with the last write.
 func (e *Enforcer) verifyLocked() (got tableState, err error) {
 	for range readAttempts {
 		now := e.cfg.Now()
-		// The generation is the kernel's counter of changes to its firewall rules. Read it first, so that the next
-		// check sees a change made during the comparison. An error is ignored: without a generation, every check reads
-		// the whole table.
-		generation, _ := e.kernel.generation()
+		// Earlier changes are taken first, so that the next check sees one that is made during the comparison.
+		e.kernel.takeTouched()
 		got, err = e.compareLocked()
+		e.isSuspect = err != nil
 		if err == nil {
-			e.generation = generation
 			e.lastIntact = now
 			e.lastWrite.isUnread, e.lastWrite.readAt = false, time.Now()
 			return got, nil

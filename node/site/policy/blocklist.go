@@ -107,7 +107,7 @@ func (b *Blocklists) selectBlocks(place *Place, lists []*parsedList) (selection 
 				selector.skipLine(list.key, e)
 			}
 		}
-		selection = selector.selectBlocks(candidates)
+		selection = selector.selectBlocks(candidates, b.Selection())
 		basis.wanted = selector.wanted
 	}
 	for _, list := range lists {

@@ -13,6 +13,10 @@ import (
 // maxSkippedNamed limits the skipped entries that are named for one list.
 const maxSkippedNamed = 100
 
+// IsolationsMax is the number of isolated addresses that do not count against a Place's limit. It is enough for 500
+// hosts with eight addresses each.
+const IsolationsMax = 4096
+
 // Place describes where a node's blocks are enforced. The zero value takes everything.
 type Place struct {
 	// Essential holds the addresses without which the node or its links would fail. Nothing blocks them.
@@ -22,7 +26,7 @@ type Place struct {
 
 	// Limit is the number of entries that fit, or 0 for any. A list that does not fit whole leaves Reserve free for orders.
 	Limit, Reserve int
-	// IsDevice means that only single addresses can be blocked, and that isolations do not count against Limit.
+	// IsDevice means that only single addresses can be blocked.
 	IsDevice bool
 	// InForce lists the entries that are blocked now. The limit never removes them.
 	InForce []Block
@@ -98,6 +102,8 @@ type Selection struct {
 	IsOverLimit bool
 
 	lists []candidateList // without protected addresses
+	// onlyIsolated holds the addresses that are blocked in the room of isolations alone.
+	onlyIsolated map[netip.Prefix]bool
 }
 
 // ListSkipped returns the skipped entries of each list, with those that the enforcer has since failed to block.
@@ -149,6 +155,7 @@ type selector struct {
 	Selection
 	place    *Place
 	admitted map[netip.Prefix]bool
+	isolated map[netip.Prefix]bool
 	wanted   []wantedBlock
 }
 
@@ -157,10 +164,12 @@ func newSelector(place *Place) *selector {
 		Selection: Selection{Skipped: map[Key]Skipped{}, SkippedOrders: map[netip.Prefix]SkippedEntry{}},
 		place:     place,
 		admitted:  map[netip.Prefix]bool{},
+		isolated:  map[netip.Prefix]bool{},
 	}
 }
 
-func (s *selector) selectBlocks(lists []candidateList) *Selection {
+// selectBlocks takes the last selection, which is empty after a start.
+func (s *selector) selectBlocks(lists []candidateList, last *Selection) *Selection {
 	var ordered candidateList
 	for _, o := range s.place.Orders {
 		ordered.entries = append(ordered.entries, candidate{OrderedBlock: o})
@@ -171,7 +180,12 @@ func (s *selector) selectBlocks(lists []candidateList) *Selection {
 	for i := range lists {
 		lists[i].entries = s.removeProtected(lists[i])
 	}
-	s.admitInForce(lists)
+	for _, e := range lists[0].entries {
+		if e.IsIsolation && len(s.isolated) < IsolationsMax {
+			s.isolated[e.Prefix] = true
+		}
+	}
+	s.admitInForce(lists, last.onlyIsolated)
 	for _, prefix := range s.place.Direct {
 		// A full kernel must not get an entry on the strength of a device's order.
 		if s.place.IsDevice {
@@ -181,6 +195,8 @@ func (s *selector) selectBlocks(lists []candidateList) *Selection {
 	for _, list := range lists {
 		s.admitList(list)
 	}
+	s.onlyIsolated = maps.Clone(s.isolated)
+	maps.DeleteFunc(s.onlyIsolated, func(p netip.Prefix, _ bool) bool { return s.admitted[p] })
 	for _, e := range lists[0].entries {
 		if s.admitted[e.Prefix] || s.isExempt(e) {
 			delete(s.SkippedOrders, e.Prefix) // another order on the address may have been skipped
@@ -250,10 +266,14 @@ func DescribeProtected(entry netip.Prefix, r *ProtectedRange) string {
 	return fmt.Sprintf("%s is not blocked, to protect %v", netrange.Format(entry), r.What)
 }
 
-func (s *selector) isExempt(e candidate) bool { return e.IsIsolation && s.place.IsDevice }
+func (s *selector) isExempt(e candidate) bool { return e.IsIsolation && s.isolated[e.Prefix] }
 
-// admitInForce first admits the entries that are blocked already, so that a limit never ends a block.
-func (s *selector) admitInForce(lists []candidateList) {
+// admitInForce first admits the entries that are blocked already, so that a limit never ends a block. An address that
+// was blocked only as an isolation has no claim to the room of the others.
+func (s *selector) admitInForce(lists []candidateList, onlyIsolated map[netip.Prefix]bool) {
+	if onlyIsolated == nil {
+		onlyIsolated = s.isolated
+	}
 	inForce := map[netip.Prefix]bool{}
 	for _, block := range s.place.InForce {
 		inForce[block.Prefix] = true
@@ -262,7 +282,7 @@ func (s *selector) admitInForce(lists []candidateList) {
 		for _, e := range list.entries {
 			// A merged entry may cover more new ones than fit.
 			isInherited := len(s.admitted) < s.place.Limit && coversPrefix(s.place.Inherited, e.Prefix)
-			if (inForce[e.Prefix] || isInherited) && !s.isExempt(e) {
+			if (inForce[e.Prefix] || isInherited) && !s.isExempt(e) && !onlyIsolated[e.Prefix] {
 				s.admitted[e.Prefix] = true
 			}
 		}

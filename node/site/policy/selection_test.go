@@ -101,6 +101,38 @@ func TestALimitNeverEndsABlock(t *testing.T) {
 	}
 }
 
+func TestIsolationsHaveTheirOwnRoomOnAFullMachine(t *testing.T) {
+	machine := Place{Limit: 100}
+	lists := &Blocklists{Site: "440106", Enforcer: &firewall{}, DescribePlace: func() (Place, error) { return machine, nil }}
+	// The list has one entry more than fits.
+	install, _ := lists.Build([]Document{{Key: listKey("list"), Body: []byte(listAddresses(1, 101))}})
+	want := func(step string, count int, orders ...OrderedBlock) {
+		t.Helper()
+		machine.Orders = orders
+		machine.InForce = lists.Selection().Blocks
+		if _, err := install(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		if s := lists.Selection(); len(s.Blocks) != count || !s.blocks("198.18.0.100") || s.blocks("203.0.113.1") {
+			t.Fatalf("%s: got %d blocks, want %d, with all that stood and without the new order", step, len(s.Blocks), count)
+		}
+	}
+	isolate := func(address string) OrderedBlock {
+		return OrderedBlock{Block: newOrder(address).Block, IsIsolation: true}
+	}
+	want("the list", 100)
+	orders := []OrderedBlock{newOrder("203.0.113.1"), isolate("10.9.9.9"), isolate("198.18.0.101"), isolate("198.18.0.5")}
+	want("isolations", 102, orders...)
+	want("the same again", 102, orders...)
+	want("after their end", 100, orders[0])
+
+	orders = nil
+	for i := range IsolationsMax + 1 {
+		orders = append(orders, isolate(fmt.Sprintf("10.0.%d.%d", i/256, i%256)))
+	}
+	want("too many isolations", 100+IsolationsMax, orders...)
+}
+
 func TestADeviceTakesWhatItCanOfEachList(t *testing.T) {
 	s := selectFrom(t, Place{IsDevice: true, Limit: 500, Reserve: 100},
 		"long", listAddresses(0, 2000), "mixed", "203.0.113.0/24\n203.0.113.9\n198.51.100.0/24 at 440111\n2001:db8::1")
