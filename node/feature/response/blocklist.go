@@ -110,6 +110,9 @@ func (s *Service) ListHeld(device string) (held []policy.Block, free int, err er
 		if !o.isOpen() {
 			continue
 		}
+		if o.needsStandingOrder() && o.Action == plan.Block && !o.isByPlan() {
+			continue
+		}
 		free--
 		if o.Rule == listRule && o.Device == device && o.Lifted == nil {
 			held = append(held, policy.Block{Prefix: netrange.ParseUnmapped(o.Target), Until: o.ListedUntil})

@@ -1,9 +1,9 @@
 // Package response blocks attackers and isolates hosts through third-party devices: firewalls, switches and clouds.
 //
-// An [Order] is one action on one device for one address, for a limited time. A person can create an order. The site's
-// emergency plan (its rules for handling incidents) can also create one, for an alert or for a step of an incident. The
-// plan also defines who must approve an order. A site that has chosen to block on a device also gets an order for each
-// address of its block lists.
+// An [Order] is a device's entry: one action on one device for one address, for a limited time. The decision behind it is
+// a standing order of package blocking/orders, or a line of a block list. A person, or the site's emergency plan for an
+// alert or a step of an incident, may also name devices. Such a request waits as an entry for the approvers that the plan
+// defines, and gives a standing order with the entry's ID before it reaches the device.
 //
 // Orders are stored in the ledger, the site's replicated state, and the site's leader reconciles the devices with them.
 // A restart or a change of leader therefore loses nothing that must be undone.

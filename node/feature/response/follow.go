@@ -233,12 +233,14 @@ func (f *planFollower) addressesForStep(rule plan.Act, incident *cases.View) (li
 	return list
 }
 
-// liftAll ends the matching open orders early. It skips those that have expired or were already lifted (mustEnd).
+// liftAll ends the matching orders early.
 func (f *planFollower) liftAll(ctx context.Context, reason string, matches func(*Order) bool) error {
-	open, err := f.openOrders(func(o *Order) bool { return !f.mustEnd(o) && matches(o) })
-	for _, o := range open {
-		_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
-		err = errors.Join(err, orderErr)
+	all, err := f.orders.All()
+	for _, o := range all {
+		if matches(o) && f.isWanted(o) {
+			_, orderErr := f.Lift(ctx, o.ID, Lifting{Reason: reason})
+			err = errors.Join(err, orderErr)
+		}
 	}
 	return err
 }

@@ -1,6 +1,7 @@
 package response
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,8 @@ import (
 
 	"fengsui/node/auth/approval"
 	"fengsui/node/feature/response/driver"
+	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/duty"
 	"fengsui/node/soc/notify"
@@ -246,7 +249,8 @@ func (s *Service) draftOrders(
 	return orders, nil
 }
 
-// commitOrders stores the orders from one call of draftOrders, and notifies their approvers.
+// commitOrders stores the orders from one call of draftOrders, and notifies their approvers. For those that need no
+// approval, it first gives the standing orders.
 func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	open, err := s.openOrders(func(*Order) bool { return true })
 	if err != nil {
@@ -255,14 +259,22 @@ func (s *Service) commitOrders(ctx context.Context, orders []*Order) error {
 	if len(open)+len(orders) > maxOpenOrders {
 		return fmt.Errorf("%w: %d orders are open; lift some, or issue a block list", docstore.ErrFull, len(open))
 	}
-	var changes []docstore.Change
-	var lines []string
-	for _, o := range orders {
-		changes = append(changes, s.orders.Put(o))
-		lines = append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
+	if err := s.giveStanding(ctx, orders...); err != nil {
+		return err
 	}
-	if err := s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "),
-		changes...); err != nil {
+	err = docstore.Retry(func() error {
+		var changes []docstore.Change
+		var lines []string
+		for _, o := range orders {
+			// The leader may have been quicker to derive the entry from its standing order.
+			if stored, _ := s.orders.Get(o.ID); stored == nil || stored.Version == o.Version {
+				changes = append(changes, s.orders.Put(o))
+				lines = append(lines, fmt.Sprintf("%s for %v", o, o.Duration))
+			}
+		}
+		return s.cfg.Docs.Commit(ctx, "linkage "+orders[0].Target, "asked to "+strings.Join(lines, ", "), changes...)
+	})
+	if err != nil {
 		return err
 	}
 	s.countExtraApprovals(orders)
@@ -361,7 +373,7 @@ func (s *Service) grantApproval(
 		next.Who = who.Person
 		next.At = time.Now()
 		o.updateApprovalState()
-		return nil
+		return s.giveStanding(ctx, o)
 	})
 	if err == nil {
 		s.notifyApprover(ctx, o)
@@ -379,8 +391,35 @@ func (s *Service) Decline(ctx context.Context, who cases.Caller, id, reason stri
 	})
 }
 
-// Lift ends an order now. Undoing needs no approval.
+// Lift ends an order now, together with the standing order that has its ID. Undoing needs no approval.
 func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error) {
+	o, err := s.orders.Get(id)
+	if err != nil {
+		return nil, err
+	}
+	standing, err := s.findStanding(o)
+	if err != nil {
+		return nil, err
+	}
+	if standing == nil || l.Abandon && !o.isUndoFailing() {
+		return s.endEntry(ctx, id, l)
+	}
+	lift := orders.Change{Verb: orders.Lift, By: blockstate.Person{Name: cmp.Or(l.Who.Name, planName)}, Reason: l.Reason}
+	if _, err := s.cfg.Standing.Commit(ctx, lift, standing); err != nil {
+		return nil, err
+	}
+	o, err = s.endEntry(ctx, id, l)
+	if errors.Is(err, errOrderEnded) { // it had failed, or the leader was quicker
+		o.Lifted = &l
+		return o, nil
+	}
+	return o, err
+}
+
+func (o *Order) isUndoFailing() bool { return o.State == Undoing && o.LastError != "" }
+
+// endEntry has an order taken off its device.
+func (s *Service) endEntry(ctx context.Context, id string, l Lifting) (*Order, error) {
 	auditAction := "lifted"
 	if l.Abandon {
 		auditAction = "left on the device"
@@ -388,7 +427,7 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 	return s.amend(ctx, id, auditAction, func(o *Order) error {
 		o.Lifted = &l
 		switch {
-		case l.Abandon && (o.State != Undoing || o.LastError == ""):
+		case l.Abandon && !o.isUndoFailing():
 			return docstore.Invalidf("only a failed undo can be abandoned: lift the order first")
 		case l.Abandon:
 			o.end(Failed)
@@ -398,7 +437,7 @@ func (s *Service) Lift(ctx context.Context, id string, l Lifting) (*Order, error
 		case time.Now().Before(o.Until):
 			o.Until = time.Now()
 		}
-		return s.liftStanding(ctx, o)
+		return nil
 	})
 }
 

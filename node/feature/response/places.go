@@ -19,13 +19,14 @@ import (
 // "isolate the host".
 const isolationRule, isolationReason = "(isolation)", "隔离主机"
 
-// IsDirect reports whether the order was given to its device, rather than carrying out a block list or a standing order.
+// IsDirect reports whether the order is for its device alone, rather than a part of a block list or of the whole site's
+// standing order. Once it is approved, it carries out the standing order with its ID.
 func (o *Order) IsDirect() bool { return o.Rule != listRule && o.Rule != isolationRule }
 
-// LiftDirect ends the direct orders on an address, and returns them. action may be "".
-func (s *Service) LiftDirect(ctx context.Context, action, target string, l Lifting) ([]*Order, error) {
+// WithdrawRequests ends the direct orders on an address that await approval, and returns them. action may be "".
+func (s *Service) WithdrawRequests(ctx context.Context, action, target string, l Lifting) ([]*Order, error) {
 	open, err := s.openOrders(func(o *Order) bool {
-		return o.IsDirect() && o.Lifted == nil && o.Target == target && cmp.Or(action, o.Action) == o.Action
+		return o.IsDirect() && o.State == Waiting && o.Target == target && cmp.Or(action, o.Action) == o.Action
 	})
 	for _, o := range open {
 		if _, err := s.Lift(ctx, o.ID, l); err != nil && !errors.Is(err, errOrderEnded) {
@@ -148,7 +149,7 @@ func (s *Service) ListPlaces(action blockstate.Action, wanted []blockstate.Order
 	}
 	for _, o := range sortedByAge(all) {
 		isDirect := o.IsDirect() && o.Action == string(action) && !o.DryRun
-		if isDirect && !s.mustEnd(o) && devices[o.Device] != nil {
+		if isDirect && s.isWanted(o) && devices[o.Device] != nil {
 			add(s.describePlace(devices[o.Device], o), o.Device)
 		}
 	}

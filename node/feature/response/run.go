@@ -42,7 +42,8 @@ func (s *Service) runAsLeader(ctx context.Context) {
 			return errors.Join(follower.followAlerts(ctx), follower.followIncidents(ctx), s.prune(ctx))
 		}),
 		s.newJob("pass blocks to devices", func(ctx context.Context) error {
-			return errors.Join(follower.followBlockLists(ctx), follower.followIsolations(ctx), s.followStandingOrders(ctx))
+			return errors.Join(follower.followBlockLists(ctx), follower.followIsolations(ctx), s.followStandingOrders(ctx),
+				s.migrateEntries(ctx))
 		}),
 		s.newJob("carry out response orders", func(context.Context) error { return s.startWorkers(ctx, group, workers) }),
 	)

@@ -67,6 +67,8 @@ type Config struct {
 
 	// Standing holds the site's standing orders.
 	Standing *orders.Store
+	// Give is [blocking.Service.GiveToDevices].
+	Give func(context.Context, []orders.Order) error
 	// DeviceList returns the addresses of the site's block lists, if the site blocks on a device. It returns false
 	// while that is not known.
 	DeviceList func() (blocking.DeviceList, bool)

@@ -129,6 +129,7 @@ func newSite(t testing.TB) *site {
 		},
 	})
 	tell := func(line string) { defer s.locked()(); s.told = append(s.told, line) }
+	standing := orderstest.New(t, county, nil, nil)
 	s.start(Config{
 		Site:      county,
 		Docs:      cards,
@@ -145,7 +146,8 @@ func newSite(t testing.TB) *site {
 		Blockable: func(a netip.Addr, _ bool) error {
 			return map[string]error{parent: errors.New("it is the parent")}[a.String()]
 		},
-		Standing:        orderstest.New(t, county, nil, nil),
+		Standing:        standing,
+		Give:            standing.Record,
 		DeviceList:      func() (blocking.DeviceList, bool) { defer s.locked()(); return s.list, !s.listIsUnknown },
 		Isolations:      func() ([]blockstate.Order, bool) { defer s.locked()(); return s.isolations, true },
 		Records:         s.cases.KeyedRecords,

@@ -143,10 +143,9 @@ func (w *worker) serve(ctx context.Context, o *Order) error {
 	case w.mustEnd(o) && (o.State == Waiting || o.State == Ordered):
 		return w.save(ctx, o, func(o *Order) { o.end(Declined) })
 	case w.mustEnd(o) || o.State == Undoing:
-		// A node of an earlier release lifts only the device's order.
-		return cmp.Or(w.liftStanding(ctx, o), w.undo(ctx, o))
+		return w.undo(ctx, o)
 	case o.State == Active:
-		return cmp.Or(w.giveStanding(ctx, o.ID), w.maintain(ctx, o))
+		return w.maintain(ctx, o)
 	case o.State == Doing:
 		return w.resume(ctx, o)
 	}
@@ -241,15 +240,11 @@ func (w *worker) confirm(ctx context.Context, o *Order, job driver.Job, stepErr 
 	}
 	if stepErr == nil {
 		w.Done.Add(1)
-		err := w.save(ctx, o, func(o *Order) {
+		return w.save(ctx, o, func(o *Order) {
 			o.State = Active
 			o.Began = time.Now()
 			o.LastError = ""
 		})
-		if err != nil {
-			return err
-		}
-		return w.giveStanding(ctx, o.ID)
 	}
 	// the order stays in the state Doing, so resume continues it at the next attempt
 	if errors.Is(stepErr, driver.ErrBusy) {

@@ -323,6 +323,20 @@ func TestABlockOnADeviceCountsAgainstTheLimitAndOutlivesARestore(t *testing.T) {
 	})
 }
 
+func TestAnExtensionKeepsABlockOnItsDevice(t *testing.T) {
+	runWithBlockingCounty(t, func(_, county *simNode) {
+		const address = "198.51.100.1"
+		entry := filepath.Join(county.addScriptDevice(), address)
+		county.wantOutput("response block", address+" --reason test --duration 20s", "active")
+		county.wantOutput("enforce extend", address+" --duration 1h", "at 440106 (border)")
+		county.wantRefusal("enforce extend", address+" --duration 10m", "already lasts that long")
+		county.s.pass(time.Minute)
+		if _, err := os.Stat(entry); err != nil {
+			t.Errorf("the device lacks the entry after the first end: %v", err)
+		}
+	})
+}
+
 func TestADeviceEntryFromTheLostPeriodEndsWithItsOrder(t *testing.T) {
 	for name, save := range waysBack {
 		t.Run(name, func(t *testing.T) {

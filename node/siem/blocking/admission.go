@@ -176,8 +176,7 @@ func (ad *Admission) reserve(at siteAction, targets []string) (f fit, err error)
 	if r.Limit == 0 {
 		return fit{takes: len(targets)}, nil
 	}
-	// Up to a device's limit of manual orders may be on their way, which no index has yet.
-	if !r.isComplete && ad.allTargets+len(r.targets)+len(targets)+r.Taken+maxDeviceAddresses > r.Limit {
+	if !r.isComplete && ad.allTargets+len(r.targets)+len(targets)+r.Taken > r.Limit {
 		maps.Copy(r.targets, ad.account.collectTargets(at.site, at.action))
 		r.isComplete = true
 	}
@@ -233,10 +232,6 @@ func (a *Account) findCapacity(site identity.Site, action blockstate.Action) (ca
 // collectTargets returns the targets of the active orders at a site, the oldest first and no more than it can take.
 func (a *Account) collectTargets(site identity.Site, action blockstate.Action) map[string]bool {
 	targets := map[string]bool{}
-	if site == a.service.cfg.Site {
-		// These become standing orders only once they are in force.
-		maps.Copy(targets, a.service.cfg.Devices().ListManualTargets(action))
-	}
 	slots, _ := a.findCapacity(site, action) // the caller has read it, or does so next
 	list := a.index.All
 	if action == blockstate.Isolate {
@@ -246,7 +241,7 @@ func (a *Account) collectTargets(site identity.Site, action blockstate.Action) m
 		if len(targets) >= slots.Limit {
 			break
 		}
-		if o.Action != action || !o.IsActive(a.now) || !o.AppliesAt(a.service.cfg.Tree, site) {
+		if o.Action != action || o.IsByPlan() || !o.IsActive(a.now) || !o.AppliesAt(a.service.cfg.Tree, site) {
 			continue
 		}
 		for _, target := range o.Targets() {

@@ -15,6 +15,7 @@ import (
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/siem/blocking/orders/orderstest"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
@@ -67,8 +68,6 @@ func (n *fakeNode) TestBlocker(context.Context, string, netip.Addr) error { retu
 func (n *fakeNode) CheckList(DeviceList) ([]netip.Prefix, error)          { return nil, n.deviceErr }
 
 func (*fakeNode) ListHeld(string) ([]policy.Block, int, error) { return nil, 1000, nil }
-
-func (*fakeNode) ListManualTargets(blockstate.Action) map[string]bool { return nil }
 
 func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error) {
 	return nil, nil
@@ -226,4 +225,8 @@ func TestALongListFromBeforeTheChoiceIsCutToTheLimit(t *testing.T) {
 	if err := n.applyList(t, list.String()); err != nil || len(n.table) != 800 {
 		t.Errorf("got %d entries and %v, want 800, which leaves the reserve for orders", len(n.table), err)
 	}
+}
+
+func (*fakeNode) RequestAgain(context.Context, blockstate.Person, *orders.Order, *OrderRequest) (*orders.Order, error) {
+	return nil, errors.ErrUnsupported
 }

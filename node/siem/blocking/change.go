@@ -172,6 +172,9 @@ func (s *Service) extendDirect(
 	request := OrderRequest{Duration: r.Duration, Reason: cmp.Or(r.Reason, defaultReason), Confirm: true}
 	if len(found.orders) > 0 {
 		o := found.orders[0]
+		if slices.ContainsFunc(found.orders, s.needsOwnExtension) {
+			return s.extendOnDevices(ctx, by, &request, found.orders)
+		}
 		request.Action, request.Target = o.Action, o.Target
 		request.Sites = []string{o.Site.String() + "!"}
 		return s.Give(ctx, by, request)

@@ -1,12 +1,17 @@
 package blocking
 
 import (
+	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
 	"time"
 
+	"fengsui/node/api"
+	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/site/policy"
 )
 
@@ -34,6 +39,30 @@ func (s *Service) DeviceList() (list DeviceList, ok bool) {
 		return DeviceList{}, s.choice.Method != ""
 	}
 	return DeviceList{Device: s.choice.Device, Chosen: s.choice.Changed, Blocks: s.blocks}, s.hasBlocks
+}
+
+// GiveToDevices stores orders that name their devices, or none if the site has no room for one of them.
+func (s *Service) GiveToDevices(ctx context.Context, list []orders.Order) error {
+	admission, err := s.BeginAdmission()
+	if err != nil {
+		return err
+	}
+	defer admission.Close()
+	for _, o := range list {
+		if o.IsByPlan() {
+			continue
+		}
+		if err := admission.Admit(&o); err != nil {
+			return api.Problemf(api.CodeRefused, "", "%v", err)
+		}
+	}
+	return s.cfg.Orders.Record(ctx, list)
+}
+
+// needsOwnExtension reports whether an order blocks on a device of this site that an order for the whole site would miss.
+func (s *Service) needsOwnExtension(o *orders.Order) bool {
+	list, _ := s.DeviceList()
+	return o.Site == s.cfg.Site && o.Action == blockstate.Block && o.Device != list.Device
 }
 
 // selectForDevice returns the blocks of a node whose file chooses nftables that a device can take. Such a node accepts
@@ -80,4 +109,34 @@ func (s *Service) listAllSkipped() map[policy.Key]policy.Skipped {
 		_, failed, _ = s.checkDevice() // Status reports an error of the whole list
 	}
 	return s.lists.Selection().ListSkipped(failed)
+}
+
+// extendOnDevices asks the devices of some orders again, because the plan has approved those only for their duration.
+func (s *Service) extendOnDevices(ctx context.Context, by blockstate.Person, r *OrderRequest, list []*orders.Order) (OrderResult, error) {
+	until := time.Now().Add(r.Duration)
+	var given []*orders.Order
+	var notices []string
+	for _, o := range list {
+		isSufficient := func(other *orders.Order) bool {
+			return other.Site == o.Site && other.Device == o.Device && other.Target == o.Target && !other.Until.Before(until)
+		}
+		if o.Site != s.cfg.Site || o.Action != blockstate.Block || slices.ContainsFunc(slices.Concat(list, given), isSufficient) {
+			continue
+		}
+		order, err := s.cfg.Devices().RequestAgain(ctx, by, o, r)
+		switch {
+		case err != nil:
+			return OrderResult{}, err
+		case order == nil:
+			notices = append(notices, fmt.Sprintf("order %s is not extended yet: see fengsui response list %s", o.ID, o.Target))
+		default:
+			given = append(given, order)
+		}
+	}
+	if len(given)+len(notices) == 0 {
+		longest := slices.MaxFunc(list, func(a, b *orders.Order) int { return a.Until.Compare(b.Until) })
+		return OrderResult{}, api.Problemf(api.CodeBadRequest, "the duration counts from now; to end it sooner, lift it",
+			"order %s already lasts that long", longest.ID)
+	}
+	return s.describeResult(given, notices)
 }

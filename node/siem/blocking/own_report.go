@@ -178,8 +178,7 @@ func (s *Service) measureCapacity() (capacity, error) {
 	case Device:
 		list, _ := s.DeviceList()
 		held, free, err := s.cfg.Devices().ListHeld(list.Device)
-		manual := s.cfg.Devices().ListManualTargets(blockstate.Block)
-		unavailable := max(0, maxDeviceAddresses-len(held)-len(manual)-free)
+		unavailable := max(0, maxDeviceAddresses-len(held)-free)
 		return capacity{Limit: maxDeviceAddresses, Taken: listed + unavailable}, err
 	}
 	return capacity{}, nil

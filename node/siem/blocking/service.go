@@ -55,10 +55,12 @@ type Devices interface {
 	// CheckList returns the addresses of the list that the device has confirmed, and why it does not block another.
 	// That error is [EntryErrors] if it concerns only some addresses.
 	CheckList(DeviceList) ([]netip.Prefix, error)
-	// ListHeld returns the entries of the list for which a device has open orders, and how many more orders fit.
+	// ListHeld returns the entries of the list for which a device has open orders, and how many more orders fit, as if
+	// people had given no block straight to a device.
 	ListHeld(device string) (held []policy.Block, free int, err error)
-	// ListManualTargets returns the addresses of the open orders that people have given straight to devices.
-	ListManualTargets(blockstate.Action) map[string]bool
+	// RequestAgain asks the device of an order for the same action, with the duration and the reason of a request. It
+	// returns the new order, or nil if the plan has it wait for approval or makes it a dry run.
+	RequestAgain(context.Context, blockstate.Person, *orders.Order, *OrderRequest) (*orders.Order, error)
 	// ListPlaces returns the state on each device of the given orders, and of those that the device was given directly.
 	ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error)
 }

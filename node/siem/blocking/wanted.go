@@ -99,7 +99,7 @@ func (s *Service) readWantedBlocks() (wantedBlocks, error) {
 		}
 		w.nextEnd = timeutil.Earlier(w.nextEnd, o.Until)
 		switch {
-		case o.Action != blockstate.Block:
+		case o.Action != blockstate.Block, o.IsByPlan():
 		case o.Device != "":
 			w.direct = append(w.direct, o.Prefixes()...)
 		default:

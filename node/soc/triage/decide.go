@@ -79,6 +79,8 @@ type Receipt struct {
 	// Address is the address that the act blocks or isolates, or whose block it undoes.
 	Address string `json:"address,omitempty" maxLength:"64" doc:"that is blocked or isolated, or whose block is undone"`
 	Mixed   bool   `json:"mixed,omitempty" doc:"the group keeps its state, because it has alerts outside the exception"`
+
+	Until time.Time `json:"until,omitzero" doc:"when the block or isolation ends"`
 }
 
 // Refusal explains why a group was left unchanged.
@@ -135,7 +137,7 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 		return admitOrder(admission, ids[i], action)
 	})
 	if err == nil && decision.CreatesOrder() {
-		err = svc.storeOrders(ctx, out.Done)
+		err = svc.giveOrders(ctx, ids)
 	}
 	if decision.Sender == "" && decision.Verb != Note {
 		svc.followCauses(ctx, by, &out)
@@ -283,7 +285,11 @@ func (svc *Service) Undo(ctx context.Context, by Person, receipts []Receipt) (Ou
 	if err != nil {
 		return out, err
 	}
-	return out, svc.storeOrders(ctx, receipts)
+	groups := make([]ID, len(receipts))
+	for i, r := range receipts {
+		groups[i] = r.Group
+	}
+	return out, svc.giveOrders(ctx, groups)
 }
 
 func (svc *Service) undoActs(ctx context.Context, by Person, receipts []Receipt) (Outcome, error) {
@@ -374,7 +380,7 @@ func (svc *Service) draftActs(
 			}
 			receipt := Receipt{Group: id, Mixed: action.Verb == Note && !action.Except.IsZero()}
 			if action.Verb == Block {
-				receipt.Address = action.Order.Source
+				receipt.Address, receipt.Until = action.Order.Source, action.Order.Until
 			} else if undone := hist.find(action.Undoes); undone != nil && undone.Verb == Block && undone.Order != nil {
 				receipt.Address = undone.Order.Source
 			}
@@ -383,7 +389,7 @@ func (svc *Service) draftActs(
 			// since.
 			drafts = append(drafts, actlog.Draft{
 				Case: id.asCase(), Seen: actLists[0], Body: body, Expires: expires,
-				// A full history may evict an order at once, before package orders has read it.
+				// The act of an order is kept as long as the order, so that its group shows it and it can be undone.
 				Stands:      action.Order != nil || action.Verb == MarkFalsePositive && action.isOnEvidence,
 				UsesReserve: action.Verb == Undo || action.Verb == Reopen,
 				MayBundle:   !hist.concernsOrder(action) && action.Except.IsZero(),

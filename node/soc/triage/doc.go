@@ -11,8 +11,8 @@
 // is derived from its acts alone, so sites that hold the same acts agree. An act is validated once, at the site where
 // it is entered, against that site's knowledge. Acts are append-only: undoing one adds another.
 //
-// An act may carry an order to block an address or to suppress alerts. Package siem/blocking/orders takes it
-// over, so that the order outlives the act.
+// To block an address or to suppress alerts, a decision gives an order of package siem/blocking/orders, which has the ID
+// of its act. The act is only history, and nothing is enforced from it.
 //
 // The package does not check permissions and does not know where alerts are stored; see [Alerts].
 //

@@ -99,7 +99,7 @@ func TestExceptionOnMixedGroupGivesItsOrderAndLeavesGroupOpen(t *testing.T) {
 		}
 		o.expectState(t, StateOpen, id)
 		// Release 0.5.0 knows these fields, and no detector of this name.
-		given, _, err := o.ReadOrders(0)
+		given, err := o.ListOrders()
 		const want = `{"detector":"signature?url=/bi/query\u0026parameter=sql","rule":"7"}`
 		if got := string(must(json.Marshal(given[0].Alerts))); got != want || err != nil {
 			t.Errorf("the order selects %s, %v; want %s", got, err, want)

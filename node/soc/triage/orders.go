@@ -3,6 +3,7 @@ package triage
 import (
 	"bytes"
 	"context"
+	"maps"
 	"slices"
 
 	"fengsui/cascade/acts/actlog"
@@ -10,29 +11,41 @@ import (
 	"fengsui/node/siem/blocking/orders"
 )
 
-// ReadOrders implements [orders.Triage].
-func (svc *Service) ReadOrders(after uint64) (list []orders.Order, next uint64, err error) {
-	var changed []actlog.Case
-	seen := map[actlog.Case]bool{}
-	next, err = svc.followUnbundled(after, func(a actlog.Act) {
+// ListOrders implements [orders.Triage].
+func (svc *Service) ListOrders() ([]orders.Order, error) {
+	groups := map[ID]bool{}
+	_, err := svc.followUnbundled(0, func(a actlog.Act) {
 		// Searching the bodies spares decoding the histories of the many groups that have no order.
-		mayChangeOrder := bytes.Contains(a.Body, []byte(`"order"`)) || bytes.Contains(a.Body, []byte(`"undoes"`))
-		if mayChangeOrder && !seen[a.Case] {
-			seen[a.Case] = true
-			changed = append(changed, a.Case)
+		if bytes.Contains(a.Body, []byte(`"order"`)) {
+			groups[idOf(a.Case)] = true
 		}
 	})
-	if err != nil || len(changed) == 0 {
-		return nil, next, err
-	}
-	actsByCase, err := svc.cfg.Log.Read(changed...)
 	if err != nil {
-		return nil, after, err
+		return nil, err
 	}
-	for i, c := range changed {
-		list = append(list, deriveHistory(actsByCase[i]).listOrders(idOf(c))...)
+	return svc.readOrders(slices.Sorted(maps.Keys(groups)))
+}
+
+// readOrders returns the orders that the acts of some groups have given, each with its undo.
+func (svc *Service) readOrders(groups []ID) (list []orders.Order, err error) {
+	for _, id := range groups {
+		acts, err := svc.cfg.Log.Read(id.asCase())
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, deriveHistory(acts[0]).listOrders(id)...)
 	}
-	return list, next, nil
+	return list, nil
+}
+
+// giveOrders gives and lifts the orders that the acts of some groups call for. It does not look only at the new acts, so
+// that a request which has failed between its act and its order can be repeated.
+func (svc *Service) giveOrders(ctx context.Context, groups []ID) error {
+	list, err := svc.readOrders(groups)
+	if err != nil || len(list) == 0 || svc.cfg.RecordOrders == nil {
+		return err
+	}
+	return svc.cfg.RecordOrders(ctx, list)
 }
 
 // followUnbundled visits the acts after a position. It may skip bulk actions, which hold neither orders nor exceptions.
@@ -94,17 +107,6 @@ func (svc *Service) UndoOrder(ctx context.Context, o *orders.Order, lift orders.
 	}
 	_, err := svc.undoActs(ctx, Person{Site: lift.By.Site, Name: lift.By.Name}, []Receipt{{Group: ID(o.Group), Act: o.ID}})
 	return err
-}
-
-func (svc *Service) storeOrders(ctx context.Context, receipts []Receipt) error {
-	if svc.cfg.StoreOrders == nil {
-		return nil
-	}
-	ids := make([]string, len(receipts))
-	for i, r := range receipts {
-		ids[i] = r.Act
-	}
-	return svc.cfg.StoreOrders(ctx, ids...)
 }
 
 // Admission checks that new orders fit, counting those that it has already admitted.

@@ -13,6 +13,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/node/siem/blocking/orders"
 )
 
 // ErrUnknown means that this site has no alert of the group. A group holds the alerts of one rule between one source
@@ -59,8 +60,8 @@ type Config struct {
 	HasIsolationFailed func(at identity.Site, address string) bool
 	// BeginAdmission starts checking the orders of one decision. If it is nil, all orders fit.
 	BeginAdmission func() (Admission, error)
-	// StoreOrders stores the orders that some acts give, or their lifts. It may be nil.
-	StoreOrders func(ctx context.Context, actIDs ...string) error
+	// RecordOrders is [orders.Store.Record]. It may be nil.
+	RecordOrders func(context.Context, []orders.Order) error
 	// People lists the users at this site to whom a group may be handed.
 	People func() ([]Person, error)
 	// Clocks returns how far the clocks of other sites are ahead of this site's. If it is nil, all clocks are correct.

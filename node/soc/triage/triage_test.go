@@ -188,18 +188,41 @@ func TestOfManyAtOnceOneTakesIt(t *testing.T) {
 // publishDelay is the longest time until the policies follow the orders.
 const publishDelay = 5 * time.Second
 
-// startPublisher mirrors the orders in the office's acts as the policies of a site.
-func (o *office) startPublisher(t *testing.T, site identity.Site, tree *topology.Lineage) {
-	publisher := orders.Publisher{Store: orderstest.New(t, site, tree, o.Service), Policies: o}
+// openOrders returns the store to which the office gives its orders from now on.
+func (o *office) openOrders(t *testing.T, site identity.Site, tree *topology.Lineage) *orders.Store {
+	store := orderstest.New(t, site, tree, o.Service)
+	o.cfg.RecordOrders = store.Record
+	return store
+}
+
+// startPublisher mirrors a site's orders as the office's policies.
+func (o *office) startPublisher(t *testing.T, store *orders.Store) {
+	publisher := orders.Publisher{Store: store, Policies: o}
 	var running sync.WaitGroup
 	running.Go(func() { new(background.Runner).Run(t.Context(), publisher.NewJob()) })
 	t.Cleanup(running.Wait)
 }
 
+func TestABlockWhoseOrderWasNotStoredCanBeRepeated(t *testing.T) {
+	o := newOffice(t)
+	block := Decision{Verb: Block, Groups: []ID{o.raise(county, 1, "192.0.2.1")}}
+	errNoQuorum := errors.New("no quorum")
+	o.cfg.RecordOrders = func(context.Context, []orders.Order) error { return errNoQuorum }
+	failed, err := o.Decide(t.Context(), chen, block)
+	if !errors.Is(err, errNoQuorum) {
+		t.Fatalf("Decide = %v, want %v", err, errNoQuorum)
+	}
+	store := o.openOrders(t, city, nil)
+	must(o.Decide(t.Context(), chen, block))
+	if got := must(store.List()); len(got) != 1 || !got[0].Until.Equal(failed.Done[0].Until) {
+		t.Errorf("got the orders %+v, want one until %v", got, failed.Done[0].Until)
+	}
+}
+
 func TestOrdersComeAndGo(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, ctx := newOffice(t), t.Context()
-		o.startPublisher(t, city, nil)
+		o.startPublisher(t, o.openOrders(t, city, nil))
 		expect := func(kind, want string) {
 			t.Helper()
 			<-time.After(time.Second)
@@ -324,14 +347,18 @@ func TestInventedSitesBuyNoRoomAndAClockMayComeBack(t *testing.T) {
 func TestABlockGoesWithAMovedCounty(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		o, tree := newOffice(t), &topology.Lineage{}
+		const otherCity = "440300"
+		// The other city holds the county's orders too.
+		tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: {Parent: otherCity}}})
+		store := o.openOrders(t, otherCity, tree)
 		must(o.Decide(t.Context(), chen, Decision{
 			Verb:   Block,
 			Groups: []ID{o.raise(county, 1, "192.0.2.1")},
 			Text:   "why",
 			Hours:  1,
 		}))
-		const otherCity = "440300"
-		o.startPublisher(t, otherCity, tree) // it holds the same acts
+		tree.Set(&topology.Document{Top: "440000"})
+		o.startPublisher(t, store)
 		for _, place := range []topology.Place{{Parent: city, Backup: otherCity}, {Parent: otherCity}} {
 			tree.Set(&topology.Document{Top: "440000", Places: map[identity.Site]topology.Place{county: place}})
 			<-time.After(2 * publishDelay)

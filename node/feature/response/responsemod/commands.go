@@ -209,9 +209,18 @@ func followOrders(ctx context.Context, f *command.Flags, c *api.Client, err erro
 		printed = append(printed, orderText(f, orders[i]))
 	}
 	progress.Done()
+	for _, o := range orders {
+		isRefused := o.Began.IsZero() && (o.State == response.Failed || o.State == response.Undoing)
+		if isRefused && o.IsDirect() && !o.DryRun && o.Lifted == nil && time.Now().Before(o.Until) {
+			f.Notef("order %s stands until it ends or is lifted, and is tried again when you save the device\n", o.ID)
+		}
+	}
 	err = command.Present(f, orders, err, func([]*response.Order) string { return strings.Join(printed, "\n") })
-	if err == nil &&
-		slices.ContainsFunc(orders, func(o *response.Order) bool { return o.LastError != "" || underWay(o) }) {
+	hasFailed := func(o *response.Order) bool {
+		isLifted := o.Lifted != nil && !o.Ended.IsZero()
+		return !isLifted && (o.LastError != "" || underWay(o))
+	}
+	if err == nil && slices.ContainsFunc(orders, hasFailed) {
 		return command.Exit(command.ExitFailed)
 	}
 	return err

@@ -20,7 +20,7 @@ func (m *Module) liftDirect(
 	ctx context.Context, action blockstate.Action, target string, lift orders.Change,
 ) (lifted []blockstate.Effect, notices []string, err error) {
 	lifting := response.Lifting{Reason: cmp.Or(lift.Reason, response.DefaultLiftReason), Who: cases.Person{Name: lift.By.Name}}
-	onDevices, err := m.svc.LiftDirect(ctx, string(action), target, lifting)
+	onDevices, err := m.svc.WithdrawRequests(ctx, string(action), target, lifting)
 	for _, o := range onDevices {
 		lifted = append(lifted, blockstate.Effect{Site: m.Site, Target: target, Action: blockstate.Action(o.Action), Until: o.Until})
 	}

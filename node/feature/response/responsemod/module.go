@@ -113,6 +113,7 @@ func (m *Module) open(h *module.Host) error {
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
 		Standing:        m.blocks.Orders,
+		Give:            m.blocks.Service.GiveToDevices,
 		DeviceList:      m.blocks.Service.DeviceList,
 		Isolations:      m.blocks.Service.DeviceOrders,
 		Resolve: func(ctx context.Context, host string) ([]netip.Addr, error) {

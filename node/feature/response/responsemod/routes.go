@@ -8,8 +8,6 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/response"
-	"fengsui/node/siem/blocking/blockstate"
-	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/site/policy/coverage"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casesmod"
@@ -88,7 +86,7 @@ func (m *Module) registerRoutes(router *api.Router) {
 	submit.ApprovalIf = reachesAgents{svc}
 	handleAsMember(router, casesPort, tag, submit,
 		func(ctx context.Context, caller cases.Caller, in *api.Body[response.Request]) ([]*response.Order, error) {
-			return m.submitWithinLimits(ctx, caller, in.Body)
+			return svc.Submit(ctx, caller, in.Body)
 		})
 	handleAsMember(router, casesPort, tag, GetOrder,
 		func(_ context.Context, _ cases.Caller, in *api.PathName) (*response.Order, error) {
@@ -116,24 +114,6 @@ func (m *Module) registerRoutes(router *api.Router) {
 			in.Body.Who = caller.Person
 			return m.liftOrder(ctx, in.ID, in.Body)
 		})
-}
-
-// submitWithinLimits gives orders to devices, unless the site already blocks or isolates as many addresses as it may.
-func (m *Module) submitWithinLimits(ctx context.Context, caller cases.Caller, r response.Request) ([]*response.Order, error) {
-	address, err := netip.ParseAddr(r.Target)
-	if err != nil || r.DryRun { // Submit explains a bad address.
-		return m.svc.Submit(ctx, caller, r)
-	}
-	admission, err := m.blocks.Service.BeginAdmission()
-	if err != nil {
-		return nil, err
-	}
-	defer admission.Close()
-	terms := orders.Terms{Action: blockstate.Action(r.Action), Target: address.Unmap().String()}
-	if err := admission.Admit(&orders.Order{Site: m.Site, Terms: terms}); err != nil {
-		return nil, api.Problemf(api.CodeRefused, "", "%v", err)
-	}
-	return m.svc.Submit(ctx, caller, r)
 }
 
 // TargetCoverage lists the site's own assets and networks that an order against the target address would cut off.

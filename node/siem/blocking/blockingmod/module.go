@@ -175,8 +175,7 @@ func (m *Module) open(h *module.Host) error {
 // runOrders maintains the stored orders, and mirrors them as policies, until ctx ends.
 func (m *Module) runOrders(ctx context.Context) error {
 	publisher := orders.Publisher{Store: m.Orders, ListSites: m.listSites, Policies: orderPolicies{m}}
-	jobs := []background.Job{m.shareView, m.newDepartureJob(), publisher.NewJob()}
-	m.Jobs.Run(ctx, append(m.Orders.ListJobs(m.Jobs.IsLeader), jobs...)...)
+	m.Jobs.Run(ctx, m.Orders.NewTrimJob(), m.shareView, m.newDepartureJob(), publisher.NewJob())
 	return nil
 }
 

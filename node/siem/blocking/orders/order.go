@@ -65,11 +65,17 @@ type Terms struct {
 	// Device is set if the order was given straight to a device. It then has the ID of that device's order.
 	Device string `json:"device,omitempty" doc:"the only device that carries it out"`
 	// Cause names no host, because every site of the scope reads it. The target tells which hosts it is about.
-	Cause string `json:"cause,omitempty" doc:"verdict: it rests on the verdicts of the hosts that have used its target"`
+	Cause string `json:"cause,omitempty" doc:"verdict: it rests on the verdicts of hosts that have used its target; plan: a rule gave it"`
 }
 
 // CauseVerdict is the cause of an order that is derived from the verdict on a host.
 const CauseVerdict = "verdict"
+
+// CausePlan is the cause of an order that a rule or a step of the emergency plan has given to a device.
+const CausePlan = "plan"
+
+// IsByPlan reports whether the emergency plan has given the order. Such an order takes none of the room of people's.
+func (t *Terms) IsByPlan() bool { return t.Cause == CausePlan }
 
 // Address returns the target's address, which is invalid for a name, a network or several targets.
 func (t *Terms) Address() netip.Addr {

@@ -42,16 +42,12 @@ type fakeTriage struct {
 	undone []string
 }
 
-func (f *fakeTriage) ReadOrders(after uint64) ([]Order, uint64, error) {
-	return f.orders[after:], uint64(len(f.orders)), nil
-}
+func (f *fakeTriage) ListOrders() ([]Order, error) { return f.orders, nil }
 
 func (f *fakeTriage) UndoOrder(_ context.Context, o *Order, _ Change) error {
 	f.undone = append(f.undone, o.ID)
 	return nil
 }
-
-func (*fakeTriage) Changed() <-chan struct{} { return nil }
 
 func newLog(t *testing.T, quota uint64) *acts.Log {
 	table := fsmtest.OpenTable(t, fsm.Spec{Name: "cases", Kinds: acts.LastingKinds(), Table: acts.NewLastingTableWithQuota(quota)})
@@ -117,7 +113,7 @@ func TestAnOrderFromAnAlertOutlivesItsAct(t *testing.T) {
 	order.History = []Change{{Verb: Give, By: blockstate.Person{Site: county}, At: time.Now(), Until: time.Now().Add(time.Hour)}}
 	triage := &fakeTriage{orders: []Order{*order}}
 	store := newStore(log, triage)
-	must(0, errors.Join(store.Adopt(t.Context(), order.ID), store.Adopt(t.Context(), order.ID)))
+	must(0, errors.Join(store.Record(t.Context(), triage.orders), store.Record(t.Context(), triage.orders)))
 	if stored := must(log.End()); stored != 1 {
 		t.Errorf("the lasting log has %d acts, want one copy", stored)
 	}
@@ -133,26 +129,44 @@ func TestAnOrderFromAnAlertOutlivesItsAct(t *testing.T) {
 	}
 }
 
-func TestTheActOfAnEarlierReleaseIsAdoptedWithItsUndo(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
+func TestTheMigrationStoresWhatOnlyTriageHas(t *testing.T) {
+	end := time.Now().Add(time.Hour).UTC().Round(time.Second)
+	change := func(verb Verb, site identity.Site, until time.Time) Change {
+		return Change{Verb: verb, By: blockstate.Person{Site: site}, At: time.Now(), Until: until}
+	}
+	for name, c := range map[string]struct {
+		history              []Change
+		wantActs, wantActive int
+	}{
+		"a standing block":  {[]Change{change(Give, county, end)}, 1, 1},
+		"an undone block":   {[]Change{change(Give, county, end), change(Lift, county, end)}, 2, 0},
+		"a lift from above": {[]Change{change(Give, county, end), change(Lift, city, end)}, 2, 0},
+		"the city's block":  {[]Change{change(Give, city, end)}, 0, 0},
+		"an ended block":    {[]Change{change(Give, county, end.Add(-2*time.Hour))}, 0, 0},
+	} {
 		log, order := newLog(t, 1<<20), newBlock("203.0.113.9")
-		give := Change{Verb: Give, By: blockstate.Person{Site: county}, At: time.Now(), Until: time.Now().Add(time.Hour)}
-		undo := give
-		undo.Verb = Lift
-		triage := &fakeTriage{}
-		store := newStore(log, triage)
-		for _, change := range []Change{give, undo} {
-			order.History = append(order.History, change)
-			triage.orders = append(triage.orders, *order)
-			for next := must(store.adoptOverdue(t.Context())); next > 0; next = must(store.adoptOverdue(t.Context())) {
-				<-time.After(next)
-			}
-			got := must(newStore(log, &fakeTriage{}).List())
-			if len(got) != 1 || len(got[0].History) != len(order.History) || len(triage.undone) > 0 {
-				t.Errorf("after %s: got %+v and the undos %v, want the order as triage has it, and no undo", change.Verb, got, triage.undone)
+		order.History = c.history
+		store := newStore(log, &fakeTriage{orders: []Order{*order}})
+		must(0, errors.Join(store.migrate(t.Context()), store.migrate(t.Context())))
+		active := 0
+		for _, o := range must(store.List()) {
+			if o.IsActive(time.Now()) && o.Until.Equal(end) {
+				active++
 			}
 		}
-	})
+		if stored := int(must(log.End())); stored != c.wantActs || active != c.wantActive {
+			t.Errorf("%s: got %d acts and %d active orders, want %d and %d", name, stored, active, c.wantActs, c.wantActive)
+		}
+	}
+}
+
+func TestThePlansOrdersAreTrimmedBeforePeoples(t *testing.T) {
+	older, newer := &Order{Until: time.Unix(1, 0)}, &Order{Until: time.Unix(2, 0)}
+	byPlan := &Order{Terms: Terms{Cause: CausePlan}, Until: time.Unix(3, 0)}
+	got := slices.SortedFunc(slices.Values([]*Order{byPlan, older, newer}), compareWorthKeeping)
+	if !slices.Equal(got, []*Order{newer, older, byPlan}) {
+		t.Errorf("got %v, want people's orders first, and of those the newest", got)
+	}
 }
 
 func TestAFullLogRefusesNewOrdersAndStillLifts(t *testing.T) {
@@ -180,7 +194,7 @@ func TestOnlyOrdersWhoseEndHasPassedAreTrimmed(t *testing.T) {
 		given := must(store.Commit(t.Context(), long, newBlock("203.0.113.2"), newBlock("203.0.113.3")))
 		must(store.Commit(t.Context(), Change{Verb: Lift}, given[0]))
 		<-time.After(maxHistoryAge + 2*time.Hour)
-		must(0, store.trimHistory(t.Context(), true /* isLeader */))
+		must(0, store.trimHistory(t.Context()))
 		if index := must(store.ReadIndex()); len(index.All) != 2 || index.Find("203.0.113.1") != nil {
 			t.Errorf("got %v, want the active order, and the lifted one that an old copy could revive", index.All)
 		}

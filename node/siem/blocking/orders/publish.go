@@ -92,6 +92,7 @@ type Publisher struct {
 	// ListSites returns this site and those below it. It is called only for orders that exclude some of them.
 	ListSites func() ([]identity.Site, error)
 
+	isMigrated   bool // since this node became the leader
 	issued       map[Document]string
 	issuedReadAt time.Time // zero means that issued is stale
 	sections     map[sectionKey]*section
@@ -124,7 +125,7 @@ func (p *Publisher) NewJob() background.Job {
 			}
 			return expiryInterval, err
 		},
-		Begin: func(context.Context) { p.issuedReadAt = time.Time{} },
+		Begin: func(context.Context) { p.issuedReadAt, p.isMigrated = time.Time{}, false },
 		Watch: p.Store.Watches(),
 		Pause: publishPause,
 		Retry: task.Backoff{First: 200 * time.Millisecond, Max: expiryInterval},
@@ -132,6 +133,13 @@ func (p *Publisher) NewJob() background.Job {
 }
 
 func (p *Publisher) publish(ctx context.Context) error {
+	// Until an earlier release's orders are stored, their lines in the policies are all that keeps them in force.
+	if !p.isMigrated {
+		if err := p.Store.migrate(ctx); err != nil {
+			return err
+		}
+		p.isMigrated = true
+	}
 	cfg := &p.Store.cfg
 	changed := map[Document]bool{}
 	isWhole := time.Since(p.issuedReadAt) > compareInterval

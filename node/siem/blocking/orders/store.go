@@ -33,14 +33,12 @@ type Log interface {
 	Released(lastCount uint64, inspect func(held func(place uint64) bool)) (uint64, error)
 }
 
-// Triage gives access to the orders that were given on alert groups.
+// Triage is the history of the alert groups on which orders were given.
 type Triage interface {
-	// ReadOrders returns the orders that have changed after a position in the log of triage, and the next position.
-	// Of each it sets ID, Terms, Site and History.
-	ReadOrders(after uint64) ([]Order, uint64, error)
-	// UndoOrder undoes the act that gave an order, if the log of triage still has it.
+	// ListOrders reads the whole history for the orders that its acts mention. Of each it sets ID, Terms, Site and History.
+	ListOrders() ([]Order, error)
+	// UndoOrder undoes the act that gave an order, if the history still has it.
 	UndoOrder(ctx context.Context, o *Order, lift Change) error
-	Changed() <-chan struct{}
 }
 
 // Config configures a Store. All fields but Tree and OnChange are required.
@@ -59,23 +57,20 @@ type Config struct {
 type Store struct {
 	cfg Config
 
-	mu             sync.Mutex
-	records        map[actlog.Case]*record
-	index          *Index
-	stale          map[actlog.Case]*record   // those that have changed since index was made
-	unadopted      map[actlog.Case]time.Time // when an order was read from triage, until the lasting log has it
-	notes          map[actlog.Case][]note    // by the case of their order
-	departures     int
-	logPosition    uint64
-	triagePosition uint64
-	releasedCount  uint64
+	mu            sync.Mutex
+	records       map[actlog.Case]*record
+	index         *Index
+	stale         map[actlog.Case]*record // those that have changed since index was made
+	notes         map[actlog.Case][]note  // by the case of their order
+	departures    int
+	logPosition   uint64
+	releasedCount uint64
 }
 
 // record holds what is known about one order.
 type record struct {
-	order      *Order
-	stored     []storedEntry
-	fromTriage []entry
+	order  *Order
+	stored []storedEntry
 }
 
 type storedEntry struct {
@@ -85,19 +80,19 @@ type storedEntry struct {
 
 // NewStore returns a Store, which reads the logs when it is first used.
 func NewStore(cfg Config) *Store {
-	return &Store{cfg: cfg, records: map[actlog.Case]*record{}, unadopted: map[actlog.Case]time.Time{}, index: newIndex()}
+	return &Store{cfg: cfg, records: map[actlog.Case]*record{}, index: newIndex()}
 }
 
 // Watches returns the sources of changes to the orders.
 func (s *Store) Watches() []background.Watch {
-	return []background.Watch{s.cfg.Log.Watch, s.cfg.Triage().Changed}
+	return []background.Watch{s.cfg.Log.Watch}
 }
 
 // ReadIndex returns the present orders.
 func (s *Store) ReadIndex() (*Index, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	err := errors.Join(s.dropReleasedLocked(), s.readLogLocked(), s.readTriageLocked())
+	err := errors.Join(s.dropReleasedLocked(), s.readLogLocked())
 	if s.stale != nil {
 		s.updateIndexLocked()
 	}
@@ -115,7 +110,10 @@ func (s *Store) updateIndexLocked() {
 		if r.order != nil {
 			removed[r.order] = true
 		}
-		entries := r.listEntries()
+		var entries []entry
+		for _, e := range r.stored {
+			entries = append(entries, e.entry)
+		}
 		if len(entries) == 0 {
 			delete(s.records, c)
 			delete(s.notes, c)
@@ -138,15 +136,16 @@ func (s *Store) List() ([]*Order, error) {
 	return slices.Clip(index.All), nil
 }
 
-// ListHistory is like List, and adds the old orders that only the log of triage still has. It reads that whole log.
+// ListHistory is like List, and adds the ended orders that only the log of triage still has. It reads that whole log.
 func (s *Store) ListHistory() ([]*Order, error) {
-	fromTriage, _, errTriage := s.cfg.Triage().ReadOrders(0)
+	fromTriage, errTriage := s.cfg.Triage().ListOrders()
 	all, err := s.List()
 	all = slices.Clone(all)
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	for _, o := range fromTriage {
-		if entries := listEntries(&o); len(entries) > 0 && s.records[o.asCase()] == nil {
+		entries := listEntries(&o)
+		if len(entries) > 0 && !entries[0].Until.After(s.cfg.Now()) && s.records[o.asCase()] == nil {
 			all = append(all, deriveOrder(o.asCase(), entries))
 		}
 	}
@@ -179,33 +178,6 @@ func (s *Store) readLogLocked() (err error) {
 	return err
 }
 
-func (s *Store) readTriageLocked() error {
-	changed, next, err := s.cfg.Triage().ReadOrders(s.triagePosition)
-	if err != nil {
-		return err
-	}
-	s.triagePosition = next
-	now := s.cfg.Now()
-	for _, o := range changed {
-		if entries := listEntries(&o); len(entries) > 0 && now.Sub(entries[0].Until) < minHistoryAge {
-			s.updateLocked(o.asCase(), func(r *record) { r.fromTriage = entries })
-			s.unadopted[o.asCase()] = time.Now()
-		}
-	}
-	return nil
-}
-
-// listEntries returns the valid changes of an order from triage.
-func listEntries(o *Order) (entries []entry) {
-	for _, change := range o.History {
-		e := entry{o.Terms, change}
-		if e.isValid(o.asCase()) {
-			entries = append(entries, e)
-		}
-	}
-	return entries
-}
-
 // updateLocked changes the record of an order. The next ReadIndex derives the order again.
 func (s *Store) updateLocked(c actlog.Case, change func(*record)) {
 	r := cmp.Or(s.records[c], &record{})
@@ -214,19 +186,6 @@ func (s *Store) updateLocked(c actlog.Case, change func(*record)) {
 		s.stale = map[actlog.Case]*record{}
 	}
 	s.records[c], s.stale[c] = r, r
-}
-
-func (r *record) listEntries() (entries []entry) {
-	for _, e := range r.fromTriage {
-		// A stored lift has its reason, which an undo in triage lacks.
-		if !slices.ContainsFunc(r.stored, func(stored storedEntry) bool { return stored.Verb == e.Verb && stored.By.Site == e.By.Site }) {
-			entries = append(entries, e)
-		}
-	}
-	for _, e := range r.stored {
-		entries = append(entries, e.entry)
-	}
-	return entries
 }
 
 // NewID returns the ID for a new order.
@@ -250,15 +209,14 @@ func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*O
 			changes[i].change.Until = o.Until
 		}
 	}
-	// The undo in triage comes first, because a lift that is interrupted after it is still adopted.
+	if err := s.appendChanges(ctx, describeForAudit(change, list), changes); err != nil {
+		return nil, err
+	}
 	var errUndo error
 	for _, o := range list {
 		if change.Verb == Lift && o.Group != "" {
 			errUndo = cmp.Or(errUndo, s.cfg.Triage().UndoOrder(ctx, o, change))
 		}
-	}
-	if err := s.appendChanges(ctx, describeForAudit(change, list), changes); err != nil {
-		return nil, err
 	}
 	if errUndo != nil {
 		return nil, fmt.Errorf("the order is lifted, but its alert still shows it: %w", errUndo)
@@ -307,7 +265,7 @@ func (s *Store) appendChanges(ctx context.Context, auditLabel string, changes []
 		if err != nil {
 			return fmt.Errorf("write an act: %w", err)
 		}
-		// Changes commute, so they need no lock. An order that triage has accepted is in force, and must be kept.
+		// Changes commute, so they need no lock. An order on an alert group has its act already, and must be kept.
 		usesReserve := c.change.Verb.isLift() || c.change.Verb == Give && c.order.Group != ""
 		drafts = append(drafts, actlog.Draft{Case: c.order.asCase(), Body: body, Unjudged: true, UsesReserve: usesReserve})
 	}

@@ -415,13 +415,16 @@ On a terminal, a block, an isolation and a suppression are described and must be
 			if err != nil {
 				return err
 			}
-			// Notices say more exactly what becomes of the block.
 			switch addresses := terminal.Clean(addressesOf(out.Done)); {
-			case addresses == "" || len(out.Notices) > 0:
+			case addresses == "":
+			case len(out.Notices) > 0: // they say more exactly what becomes of the order
+				e.Notef("the order ends at %s\n", command.FormatTime(out.Done[0].Until))
 			case d.Verb == triage.Isolate:
-				e.Notef("the isolation of %s is ordered; `fengsui enforce list` shows whether it is in force\n", addresses)
+				e.Notef("the isolation of %s is ordered until %s; `fengsui enforce list` shows whether it is in force\n",
+					addresses, command.FormatTime(out.Done[0].Until))
 			default:
-				e.Notef("the block is ordered for %s; `fengsui enforce list` shows whether it is in force\n", addresses)
+				e.Notef("the block is ordered for %s until %s; `fengsui enforce list` shows whether it is in force\n",
+					addresses, command.FormatTime(out.Done[0].Until))
 			}
 			return printDecisionResult(e, f, out)
 		},

@@ -96,7 +96,7 @@ func (m *Module) openTriage() error {
 		Blockable:          m.checkBlockable,
 		FindProtected:      m.findProtected,
 		BeginAdmission:     func() (triage.Admission, error) { return m.blocking.Service.BeginAdmission() },
-		StoreOrders:        m.storeOrders,
+		RecordOrders:       m.blocking.Orders.Record,
 		Owner:              adapter.lookUpAsset,
 		IsRelay:            adapter.isRelay,
 		HasIsolationFailed: m.hasIsolationFailed,
@@ -117,11 +117,6 @@ func (m *Module) openTriage() error {
 	m.Counter("fengsui_acts_shed_total", "Acts that found no room, or gave way before their time.",
 		adapter.actLog.Dropped)
 	return nil
-}
-
-func (m *Module) storeOrders(ctx context.Context, ids ...string) error {
-	// The audit has the person's action already.
-	return m.blocking.Orders.Adopt(ledger.WithActor(ctx, ledger.Actor{}, nil), ids...)
 }
 
 func (m *Module) checkBlockable(at identity.Site, address string) error {

@@ -36,8 +36,6 @@ func New(t testing.TB, site identity.Site, tree *topology.Lineage, triage orders
 
 type emptyTriage struct{}
 
-func (emptyTriage) ReadOrders(uint64) ([]orders.Order, uint64, error) { return nil, 0, nil }
+func (emptyTriage) ListOrders() ([]orders.Order, error) { return nil, nil }
 
 func (emptyTriage) UndoOrder(context.Context, *orders.Order, orders.Change) error { return nil }
-
-func (emptyTriage) Changed() <-chan struct{} { return nil }
