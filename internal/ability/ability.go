@@ -30,6 +30,7 @@ const (
 	DeliverRecords Ability = iota
 	RefuseOldPeers
 	ConfirmRevocations
+	ConfirmLifts
 )
 
 // table gives each ability its first level. The level 7 is that of release 0.7.0.
@@ -42,6 +43,7 @@ var table = [...]struct {
 	RefuseOldPeers: {8, "refuse_old_peers", "拒收未签名的数据和旧版本的数据", "refuse unsigned data and old releases"},
 
 	ConfirmRevocations: {8, "confirm_revocations", "执行上级下达的站点吊销", "carry out a revocation from above"},
+	ConfirmLifts:       {8, "confirm_lifts", "确认封禁的到期时间和解除", "confirm the ends and the lifts of blocks"},
 }
 
 // Name returns the ability's name in the API.

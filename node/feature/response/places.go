@@ -168,6 +168,29 @@ func (s *Service) ListPlaces(action blockstate.Action, wanted []blockstate.Order
 	return places, errors.Join(errAssignments, errDevices, err)
 }
 
+// ListEntries implements [blocking.Devices].
+func (s *Service) ListEntries(action blockstate.Action) (entries []blockstate.Place, err error) {
+	devices, errDevices := s.devices.All()
+	all, err := s.orders.All()
+	for _, o := range sortedByAge(all) {
+		isForAction := o.Rule == isolationRule
+		if action == blockstate.Block {
+			isForAction = o.Action == plan.Block && o.Rule != isolationRule
+		}
+		device := devices[o.Device]
+		mayBeThere := o.isOpen() && !o.DryRun && o.State != Waiting && o.State != Ordered
+		if !isForAction || !mayBeThere || device == nil || device.usesAgents() {
+			continue
+		}
+		p := s.describePlace(device, o)
+		if p.State != blockstate.InForce {
+			p.State, p.Detail = blockstate.Unconfirmed, o.LastError
+		}
+		entries = append(entries, p)
+	}
+	return entries, errors.Join(errDevices, err)
+}
+
 // describePlace returns the state of an order on its device.
 func (s *Service) describePlace(device *Device, o *Order) blockstate.Place {
 	p := blockstate.Place{Target: o.Target, Kind: blockstate.OnDevice, Name: device.ID, Reach: blockstate.ReachRouted, Until: o.Until}

@@ -30,6 +30,8 @@ type Account struct {
 	mirrors    map[mirrorKey]api.PolicyStatus
 	subtrees   map[identity.Site][]identity.Site
 
+	overlapping map[*orders.Order][]*orders.Order // cached by listOverlapping
+
 	lastOrder   *orders.Order // of listTargets
 	lastTargets []string
 }
@@ -52,6 +54,7 @@ func (s *Service) ReadAccount() (*Account, error) {
 	a := &Account{
 		service: s, now: s.cfg.Now(), index: index, sites: map[identity.Site]*api.TopologySite{},
 		mirrors: map[mirrorKey]api.PolicyStatus{}, subtrees: map[identity.Site][]identity.Site{},
+		overlapping: map[*orders.Order][]*orders.Order{},
 	}
 	for site := range tree.All() {
 		a.sites[identity.Site(site.Site)] = &site
@@ -82,11 +85,13 @@ func (s *Service) Isolations() (map[blockstate.Key]*blockstate.Effect, error) {
 func (a *Account) combineIsolations() {
 	var wanted []blockstate.Order
 	newest := map[blockstate.Key]*orders.Order{}
+	ends := map[blockstate.Key]time.Time{}
 	for _, o := range a.index.Isolations {
 		if o.IsActive(a.now) {
 			for _, address := range a.service.listAddresses(o) {
 				wanted = append(wanted, toBlockOrder(o, o.Site, address))
-				newest[blockstate.Key{Site: o.Site, Target: address}] = o
+				key := blockstate.Key{Site: o.Site, Target: address}
+				newest[key], ends[key] = o, timeutil.Later(ends[key], o.Until)
 			}
 		}
 	}
@@ -94,6 +99,9 @@ func (a *Account) combineIsolations() {
 	for code, list := range places {
 		if site := a.sites[code]; site != nil {
 			places[code] = checkMembers(site, list)
+		}
+		for i, p := range places[code] {
+			checkEnd(&places[code][i], ends[blockstate.Key{Site: code, Target: p.Target}], a.now)
 		}
 	}
 	a.isolations = blockstate.Combine(blockstate.Isolate, wanted, places, a.now)
@@ -163,11 +171,7 @@ func (a *Account) WantedUntil(action blockstate.Action, site identity.Site, addr
 func (a *Account) findBlock(o *orders.Order, code identity.Site, targets []string, address netip.Addr) blockstate.Effect {
 	var places []blockstate.Place
 	if site := a.sites[code]; site != nil && !a.isKnownByMirror(o, code) {
-		places = a.listBlockPlaces(site, targets)
-		for i := range places {
-			a.narrowPlace(code, &places[i], address)
-		}
-		places = checkReports(site, places)
+		places = a.listBlockPlaces(o, site, targets, address)
 	}
 	list, label := []*orders.Order{o}, o.Label()
 	if len(targets) == 1 {
@@ -184,24 +188,22 @@ func (a *Account) findBlock(o *orders.Order, code identity.Site, targets []strin
 	return *e
 }
 
-// combineBlock returns nil if there is no order, and no place has an end of its own.
+// combineBlock returns the effect of orders whose places a site has reported.
 func (a *Account) combineBlock(site identity.Site, target string, list []*orders.Order, places []blockstate.Place) *blockstate.Effect {
-	var ordered []blockstate.Order
-	var longest blockstate.Order
+	e := &blockstate.Effect{Site: site, Target: target, Action: blockstate.Block, By: []blockstate.Person{}, Places: []blockstate.Place{}}
+	var longest blockstate.Person
 	for _, o := range list {
-		ordered = append(ordered, toBlockOrder(o, site, target))
-		if o.Until.After(longest.Until) {
-			longest = ordered[len(ordered)-1]
+		if o.Until.After(e.Until) {
+			longest = o.By
 		}
+		e.AddOrder(toBlockOrder(o, site, target), a.now)
 	}
-	for i := range places {
-		places[i].Target = target
-		if places[i].Until.IsZero() {
-			places[i].By, places[i].Until = longest.By, longest.Until
-		}
+	for _, p := range places {
+		p.Target, p.By = target, cmp.Or(p.By, longest)
+		e.AddPlace(p)
 	}
-	effects := blockstate.Combine(blockstate.Block, ordered, map[identity.Site][]blockstate.Place{site: places}, a.now)
-	return effects[blockstate.Key{Site: site, Target: target}]
+	e.Conclude()
+	return e
 }
 
 // isKnownByMirror reports whether a site enforces an order only as a line in a policy, and so does not report on it.
@@ -338,9 +340,10 @@ func (a *Account) Describe(o *orders.Order) orders.Status {
 	status := orders.Status{Order: *o, State: orders.Expired, Addresses: []string{}, Effects: []blockstate.Effect{}}
 	status.Excluded = o.ListExcludedFor(a.service.cfg.Tree, a.service.cfg.Site)
 	status.Outcome.State = blockstate.OutcomeEnded
+	remains := a.listRemains(o, netip.Prefix{})
+	status.StillListed = a.listStillListed(o)
 	if !o.Lifted.IsZero() {
-		status.State = orders.Lifted
-		status.Effects = a.listRemains(o)
+		status.State, status.Effects = orders.Lifted, remains
 	}
 	if !o.IsActive(a.now) {
 		return status
@@ -360,45 +363,12 @@ func (a *Account) Describe(o *orders.Order) orders.Status {
 	}
 	status.State = status.Sites.State()
 	status.Outcome = cmp.Or(blockstate.SumUp(slices.Values(bySite)), blockstate.Outcome{State: blockstate.OutcomeDeclined})
-	if len(o.Excluded) > 0 {
-		for _, effect := range a.listRemains(o) {
-			status.Lifting = append(status.Lifting, effect.Site)
-		}
+	for _, e := range remains {
+		status.Remains = append(status.Remains, e)
+		status.Lifting = append(status.Lifting, e.Site)
 	}
+	status.Lifting = slices.Compact(status.Lifting)
 	return status
-}
-
-// listRemains returns the sites that have not reported the end of a lifted order, although no other order wants it.
-func (a *Account) listRemains(o *orders.Order) []blockstate.Effect {
-	remains := []blockstate.Effect{}
-	if !o.Until.After(a.now) {
-		return remains
-	}
-	targets := o.Targets()
-	if given := asGiven(o); given != o {
-		targets = slices.Compact(slices.Sorted(slices.Values(append(targets, given.Targets()...))))
-	}
-	for _, site := range a.listGivenSites(o) {
-		isWanted := func(target string) bool { return len(a.listActive(o.Action, site, target)) > 0 }
-		var effects []blockstate.Effect
-		switch {
-		case o.IsActive(a.now) && o.AppliesAt(a.service.cfg.Tree, site):
-		case o.Action == blockstate.Block:
-			if len(a.listBlockPlaces(a.sites[site], targets)) > 0 {
-				effects = append(effects, a.findBlock(o, site, slices.DeleteFunc(slices.Clone(targets), isWanted), netip.Addr{}))
-			}
-		case !isWanted(o.Target):
-			for _, address := range a.service.listAddresses(o) {
-				effects = append(effects, *cmp.Or(a.isolations[blockstate.Key{Site: site, Target: address}], &blockstate.Effect{}))
-			}
-		}
-		for _, e := range effects {
-			if slices.ContainsFunc(e.Places, mayHold) {
-				remains = append(remains, e)
-			}
-		}
-	}
-	return remains
 }
 
 // listDirectTargets returns the addresses that devices block by orders of their own, with the sites of those devices.
@@ -427,11 +397,12 @@ func (a *Account) listDirectBlocks(code identity.Site, address string) []blockst
 	if !slices.Contains(a.listDirectTargets()[address], code) {
 		return nil
 	}
-	site := a.sites[code]
-	if e := a.combineBlock(code, address, nil, checkReports(site, a.listBlockPlaces(site, []string{address}))); e != nil {
-		return []blockstate.Effect{*e}
+	isOnNode := func(p blockstate.Place) bool { return p.Kind == blockstate.OnNode }
+	places := slices.DeleteFunc(a.listBlockPlaces(nil, a.sites[code], []string{address}, netip.Addr{}), isOnNode)
+	if len(places) == 0 {
+		return nil
 	}
-	return nil
+	return []blockstate.Effect{*a.combineBlock(code, address, nil, places)}
 }
 
 // listUnordered returns the effects at a site that no standing order explains: those of orders that went straight to a

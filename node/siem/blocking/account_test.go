@@ -68,29 +68,32 @@ func (n *fakeNode) give(t *testing.T, targets ...string) []*orders.Order {
 	return given
 }
 
+// report does what Run does after a change.
+func (n *fakeNode) report(t *testing.T) {
+	t.Helper()
+	w, err := n.readWanted()
+	if err == nil {
+		err = n.reapplyIfStale(w)
+	}
+	if err == nil {
+		_, err = n.updateBlockReports(w)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // follow does what Run and the policy reconciler do after a change.
 func (n *fakeNode) follow(t *testing.T, list string) {
 	t.Helper()
-	report := func() {
-		w, err := n.readWanted()
-		if err == nil {
-			err = n.reapplyIfStale(w)
-		}
-		if err == nil {
-			_, err = n.updateBlockReports(w)
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-	}
-	report()
+	n.report(t)
 	if err := n.applyList(t, list); err != nil {
 		t.Fatal(err)
 	}
-	report()
+	n.report(t)
 }
 
-// hear stores the report of another node, as release 0.6.0 writes it.
+// hear stores the report of a node as release 0.7.0 writes it, without ends.
 func (n *fakeNode) hear(node string, inForce ...string) {
 	place := blockstate.Place{Kind: blockstate.OnNode, Name: node, State: blockstate.InForce, Reach: blockstate.ReachNode}
 	report := blockReport{Checked: time.Now(), Groups: []placeGroup{{Place: place, Targets: inForce}}}

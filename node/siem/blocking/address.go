@@ -24,6 +24,8 @@ type AddressStatus struct {
 	Effects    []blockstate.Effect `json:"effects" doc:"at each site that is to block it"`
 	Lifting    []blockstate.Effect `json:"lifting,omitempty" doc:"at the sites that have not reported that its orders were lifted"`
 	NotStopped []string            `json:"not_stopped,omitempty" doc:"the traffic that passes where it is blocked or isolated"`
+
+	StillListed []orders.StillListed `json:"still_listed,omitempty" doc:"the lists of sites below that block it although an order was lifted"`
 }
 
 // ReadBlocks returns the present account with its block lists.
@@ -87,7 +89,7 @@ func (a *Account) describeAddress(address netip.Addr, isInScope func(identity.Si
 	status := &AddressStatus{Address: address.String()}
 	status.Effects = slices.AppendSeq([]blockstate.Effect{}, a.EachBlock(status.Address, isInScope))
 	status.Outcome = blockstate.SumUp(slices.Values(status.Effects))
-	status.Lifting = a.listAddressRemains(address, isInScope)
+	a.addRemains(status, netip.PrefixFrom(address, address.BitLen()), isInScope)
 	all := slices.Clone(status.Effects)
 	for key, e := range a.isolations {
 		if key.Target == status.Address && isInScope(key.Site) {
@@ -98,43 +100,29 @@ func (a *Account) describeAddress(address netip.Addr, isInScope func(identity.Si
 	return status
 }
 
-// listAddressRemains returns the sites that may still block an address by an order which has been lifted for it.
-func (a *Account) listAddressRemains(address netip.Addr, isInScope func(identity.Site) bool) (remains []blockstate.Effect) {
-	var unexpired []*orders.Order
+// addRemains says what is left at each site of the orders that have been lifted for an address.
+func (a *Account) addRemains(status *AddressStatus, address netip.Prefix, isInScope func(identity.Site) bool) {
 	for _, o := range a.index.All {
-		if o.Action == blockstate.Block && len(o.History) > 1 && o.Until.After(a.now) && asGiven(o).Covers(address) {
-			unexpired = append(unexpired, o)
-		}
-	}
-	for _, code := range a.codes {
-		i := slices.IndexFunc(unexpired, func(o *orders.Order) bool { return o.WasGivenFor(a.service.cfg.Tree, code) })
-		if i < 0 || !isInScope(code) || len(a.listActive(blockstate.Block, code, address.String())) > 0 {
+		if o.Action != blockstate.Block || len(o.History) < 2 || !o.Until.After(a.now) || !o.AsGiven().Covers(address.Addr()) {
 			continue
 		}
-		// The site reports whichever network around the address the order had when it last heard of it.
-		for bits := address.BitLen(); bits > 0; bits-- {
-			target := netrange.Format(netip.PrefixFrom(address, bits).Masked())
-			places := checkReports(a.sites[code], a.listBlockPlaces(a.sites[code], []string{target}))
-			if slices.ContainsFunc(places, mayHold) {
-				remains = append(remains, *a.combineBlock(code, address.String(), unexpired[i:i+1], places))
-				break
+		for _, e := range a.listRemains(o, address) {
+			isNamed := slices.ContainsFunc(status.Lifting, func(other blockstate.Effect) bool { return other.Site == e.Site })
+			if isInScope(e.Site) && !isNamed {
+				status.Lifting = append(status.Lifting, e)
 			}
 		}
 	}
-	return remains
-}
-
-// asGiven returns an order with the targets that have been lifted alone since. Only its targets may be read.
-func asGiven(o *orders.Order) *orders.Order {
-	if !slices.ContainsFunc(o.History, func(c orders.Change) bool { return c.Verb == orders.Remove }) {
-		return o
+	for _, code := range a.codes {
+		for _, listed := range a.findStillListed(code, func() []netip.Prefix { return []netip.Prefix{address} }) {
+			isKnown := func(l *issuedList) bool {
+				return l.Policy.Issuer == listed.Issuer.String() && l.Policy.Name == listed.Name
+			}
+			if isInScope(code) && !slices.ContainsFunc(a.lists, isKnown) {
+				status.StillListed = append(status.StillListed, listed)
+			}
+		}
 	}
-	return &orders.Order{Terms: o.Terms}
-}
-
-// mayHold reports whether a place blocks, or did when it last reported.
-func mayHold(p blockstate.Place) bool {
-	return p.Holds() || p.State == blockstate.Unconfirmed && p.Detail != detailNodeIsDown
 }
 
 func (a *Account) listNotStopped(effects []blockstate.Effect) (list []string) {

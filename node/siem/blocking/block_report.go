@@ -1,6 +1,7 @@
 package blocking
 
 import (
+	"cmp"
 	"encoding/json"
 	"maps"
 	"net/netip"
@@ -39,6 +40,11 @@ type reportHeader struct {
 	StopsBridged bool `json:"stops_bridged,omitempty"`
 	UsesDevice   bool `json:"uses_device,omitempty"` // the node leaves all blocks to the site's device
 
+	// LastLift is the time of the latest lift that the node has carried out, among the orders that would still last.
+	LastLift time.Time `json:"last_lift,omitzero"`
+	// Listed names the block lists that keep the lifted addresses of those orders blocked.
+	Listed []listedEntries `json:"listed,omitempty"`
+
 	// Only the report of the site has these. See [wanted] for Hosts.
 	Hosts    map[string][]string `json:"hosts,omitempty"`
 	Capacity capacity            `json:"capacity,omitzero"`
@@ -49,7 +55,27 @@ type reportHeader struct {
 type placeGroup struct {
 	// Place has no Target. It has By and Until only if the device got its order directly.
 	Place   blockstate.Place `json:"place"`
-	Targets []string         `json:"targets"` // sorted
+	Targets []string         `json:"targets"` // sorted by their ends
+	// EndSteps gives the end that the place holds for each target, in Unix seconds, as the difference from the one before.
+	// Zeros at the end are left out. Release 0.7.0 sends none, and takes Place.Until for the sign of a direct order.
+	EndSteps []int64 `json:"end_steps,omitempty"`
+}
+
+// reportedPlace is the state of one target in a [placeGroup].
+type reportedPlace struct {
+	blockstate.Place
+	end int64 // 0 if it holds nothing, or has its end in Until
+}
+
+type listKey struct {
+	Issuer identity.Site `json:"issuer"`
+	Name   string        `json:"name"`
+}
+
+// listedEntries holds at most [orders.MaxTargets] addresses and networks that a block list blocks.
+type listedEntries struct {
+	listKey
+	Entries []netip.Prefix `json:"entries"`
 }
 
 // exception gives the state of some addresses within the lists and networks that a place blocks only in part.
@@ -75,6 +101,19 @@ type storedPage struct {
 type pageEntry struct {
 	target string
 	place  *blockstate.Place
+	end    int64 // see reportedPlace
+}
+
+// maxReportedEnd is the last second that can be encoded.
+const maxReportedEnd = 253_402_214_400
+
+// readPlace returns the entry's place, with the end that it holds if it has reported one.
+func (e pageEntry) readPlace() blockstate.Place {
+	p := *e.place
+	if e.end > 0 && e.end < maxReportedEnd {
+		p.Until = time.Unix(e.end, 0).UTC()
+	}
+	return p
 }
 
 func (s *Service) noteBlockReport(item lwwstore.Item[blockReport]) {
@@ -84,10 +123,14 @@ func (s *Service) noteBlockReport(item lwwstore.Item[blockReport]) {
 	}
 	for i := range page.Groups {
 		group := &page.Groups[i]
-		for _, target := range group.Targets {
-			page.entries = append(page.entries, pageEntry{target, &group.Place})
+		var end int64
+		for j, target := range group.Targets {
+			if j < len(group.EndSteps) {
+				end += group.EndSteps[j]
+			}
+			page.entries = append(page.entries, pageEntry{target, &group.Place, end})
 		}
-		group.Targets = nil
+		group.Targets, group.EndSteps = nil, nil
 	}
 	slices.SortFunc(page.entries, func(a, b pageEntry) int { return strings.Compare(a.target, b.target) })
 	// A site below could send a time that can be decoded but not encoded, and so break every answer.
@@ -144,14 +187,14 @@ var pageLayout = [...]struct {
 
 // reportWriter holds the report of one reporter, and knows which pages have changed since they were stored.
 type reportWriter struct {
-	pages [len(pageLayout)]map[string][]blockstate.Place // by target; the places have no Target
+	pages [len(pageLayout)]map[string][]reportedPlace // by target; the places have no Target
 	// storedAt is the Checked of each page as it was stored, or zero after a change. A former leader may overwrite a page.
 	storedAt [len(pageLayout)]time.Time
 }
 
 // set replaces the places of a target. Without places it removes the target.
-func (w *reportWriter) set(target string, places []blockstate.Place) {
-	i := max(0, slices.IndexFunc(w.pages[:], func(page map[string][]blockstate.Place) bool { return page[target] != nil }))
+func (w *reportWriter) set(target string, places []reportedPlace) {
+	i := max(0, slices.IndexFunc(w.pages[:], func(page map[string][]reportedPlace) bool { return page[target] != nil }))
 	if slices.Equal(w.pages[i][target], places) {
 		return
 	}
@@ -161,13 +204,13 @@ func (w *reportWriter) set(target string, places []blockstate.Place) {
 		return
 	}
 	if w.pages[i] == nil {
-		w.pages[i] = map[string][]blockstate.Place{}
+		w.pages[i] = map[string][]reportedPlace{}
 	}
 	w.pages[i][target] = places
 }
 
 // setAll replaces the places of all targets.
-func (w *reportWriter) setAll(places map[string][]blockstate.Place) {
+func (w *reportWriter) setAll(places map[string][]reportedPlace) {
 	for _, page := range w.pages {
 		for target := range page {
 			if places[target] == nil {
@@ -186,7 +229,7 @@ func (w *reportWriter) spill() {
 			continue
 		}
 		if w.pages[i+1] == nil {
-			w.pages[i+1] = map[string][]blockstate.Place{}
+			w.pages[i+1] = map[string][]reportedPlace{}
 		}
 		maps.Copy(w.pages[i+1], w.pages[i])
 		w.pages[i], w.storedAt[i], w.storedAt[i+1] = nil, time.Time{}, time.Time{}
@@ -203,7 +246,7 @@ func (s *Service) storeReport(reporter string, w *reportWriter, header reportHea
 	now := time.Now().UTC()
 	due := map[string]blockReport{}
 	// offer takes a page without its groups, which are built only if it is due. It returns the page's Checked.
-	offer := func(key string, r blockReport, targets map[string][]blockstate.Place, storedAt time.Time) time.Time {
+	offer := func(key string, r blockReport, targets map[string][]reportedPlace, storedAt time.Time) time.Time {
 		last := s.findBlockReport(s.cfg.Site, key)
 		isEmpty := len(targets) == 0 && reflect.DeepEqual(r, blockReport{})
 		isBusy = isBusy || !isEmpty
@@ -227,36 +270,49 @@ func (s *Service) storeReport(reporter string, w *reportWriter, header reportHea
 	return isBusy, s.storedBlockReports.PutAll(due)
 }
 
-func groupPlaces(byTarget map[string][]blockstate.Place) (groups []placeGroup) {
-	positions := map[blockstate.Place]int{}
+func groupPlaces(byTarget map[string][]reportedPlace) (groups []placeGroup) {
+	type heldTarget struct {
+		end    int64
+		target string
+	}
+	members := map[blockstate.Place][]heldTarget{}
 	for _, target := range slices.Sorted(maps.Keys(byTarget)) {
 		for _, p := range byTarget[target] {
-			i, isKnown := positions[p]
-			if !isKnown {
-				i = len(groups)
-				positions[p] = i
-				groups = append(groups, placeGroup{Place: p})
+			if members[p.Place] == nil {
+				groups = append(groups, placeGroup{Place: p.Place})
 			}
-			groups[i].Targets = append(groups[i].Targets, target)
+			members[p.Place] = append(members[p.Place], heldTarget{p.end, target})
+		}
+	}
+	for i := range groups {
+		group, list := &groups[i], members[groups[i].Place]
+		slices.SortStableFunc(list, func(a, b heldTarget) int { return cmp.Compare(a.end, b.end) })
+		var previous int64
+		for _, member := range list {
+			group.Targets = append(group.Targets, member.target)
+			group.EndSteps = append(group.EndSteps, member.end-previous)
+			previous = member.end
+		}
+		for n := len(group.EndSteps); n > 0 && group.EndSteps[n-1] == 0; n-- {
+			group.EndSteps = group.EndSteps[:n-1]
 		}
 	}
 	return groups
 }
 
-// indexPlaces sorts places by target, and leaves out of each what the sites above know from the order.
-func indexPlaces(places []blockstate.Place, ordered []blockstate.Order) map[string][]blockstate.Place {
-	isOrdered := make(map[string]bool, len(ordered))
-	for _, o := range ordered {
-		isOrdered[o.Target] = true
-	}
-	byTarget := make(map[string][]blockstate.Place, len(places))
-	for _, p := range places {
-		target := p.Target
+// indexPlaces sorts places by target. Those for which isOrdered is true carry out an order that the sites above know.
+func indexPlaces(places []blockstate.Place, isOrdered func(target string) bool) map[string][]reportedPlace {
+	byTarget := make(map[string][]reportedPlace, len(places))
+	for _, place := range places {
+		p := reportedPlace{Place: place}
 		p.Target, p.Detail, p.Until = "", shortenDetail(p.Detail), p.Until.UTC()
-		if isOrdered[target] {
+		if isOrdered(place.Target) {
 			p.By, p.Until = blockstate.Person{}, time.Time{}
+			if mayHold(place) {
+				p.end = place.Until.Unix()
+			}
 		}
-		byTarget[target] = append(byTarget[target], p)
+		byTarget[place.Target] = append(byTarget[place.Target], p)
 	}
 	return byTarget
 }

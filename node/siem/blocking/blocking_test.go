@@ -37,6 +37,8 @@ type fakeNode struct {
 	reapplied int
 	tree      api.TopologySite
 	issued    []rollout.BlockList
+
+	deviceEntries []blockstate.Place
 }
 
 type fakeFirewall struct{ *fakeNode }
@@ -71,6 +73,10 @@ func (*fakeNode) ListHeld(string) ([]policy.Block, int, error) { return nil, 100
 
 func (*fakeNode) ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error) {
 	return nil, nil
+}
+
+func (n *fakeNode) ListEntries(blockstate.Action) ([]blockstate.Place, error) {
+	return n.deviceEntries, nil
 }
 
 func newNode(t *testing.T, docs *docstore.Store, fileMode string) *fakeNode {

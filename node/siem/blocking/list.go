@@ -96,9 +96,9 @@ func (s *Service) ListOrders(filter OrderFilter) (OrderList, error) {
 		}
 		isListed := filter.Ended || o.IsActive(a.now)
 		if !o.Lifted.IsZero() {
-			for _, e := range a.listRemains(o) {
-				// An effect with another end belongs to a later order, which went straight to a device.
-				if e.Until.Sub(o.Until).Abs() < blockstate.MaxReportAge {
+			for _, e := range a.listRemains(o, netip.Prefix{}) {
+				// An effect with a later end belongs to another order, which went straight to a device.
+				if e.Until.Sub(o.Until) < blockstate.MaxReportAge {
 					isListed, isEnding[blockstate.Key{Site: e.Site, Target: e.Target}] = true, true
 				}
 			}

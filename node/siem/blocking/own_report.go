@@ -2,13 +2,16 @@ package blocking
 
 import (
 	"cmp"
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
 	"slices"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/site/policy"
@@ -20,7 +23,16 @@ type nodeReport struct {
 	index     *orders.Index
 	basis     reportBasis
 	checkedAt time.Time
-	unsettled []blockstate.Order // those that are on their way, or have failed
+	unsettled []blockstate.Order // those that are on their way, have failed, or are held with an earlier end
+
+	listed     []listedEntries
+	listedFrom listedBasis
+}
+
+// listedBasis holds what can change [reportHeader.Listed].
+type listedBasis struct {
+	selection *policy.Selection
+	version   int
 }
 
 // reportBasis holds what can change the state of any order.
@@ -46,10 +58,12 @@ func (s *Service) updateNodePlaces(w *wanted) {
 		places = s.listNodePlaces(blockstate.Block, blocks)
 		r.basis, r.checkedAt = basis, time.Now()
 	} else {
+		// Another order on the same target may last longer.
 		blocks = keepLongest(append(s.listBlockOrders(added), r.unsettled...))
+		blocks = slices.DeleteFunc(blocks, func(o blockstate.Order) bool { return r.findPlace(o.Target).end >= o.Until.Unix() })
 		places = s.listNewPlaces(blocks)
 	}
-	byTarget := indexPlaces(places, blocks)
+	byTarget := indexPlaces(places, func(string) bool { return true })
 	if isWhole {
 		r.setAll(byTarget)
 	}
@@ -57,7 +71,7 @@ func (s *Service) updateNodePlaces(w *wanted) {
 	for _, o := range blocks {
 		found := byTarget[o.Target]
 		r.set(o.Target, found)
-		if len(found) > 0 && (found[0].State == blockstate.Pending || found[0].State == blockstate.Failed) {
+		if len(found) > 0 && found[0].State != blockstate.Unused && found[0].end < o.Until.Unix() {
 			r.unsettled = append(r.unsettled, o)
 		}
 	}
@@ -86,17 +100,16 @@ func (s *Service) listNewPlaces(blocks []blockstate.Order) (places []blockstate.
 	var others []blockstate.Order
 	for _, o := range blocks {
 		prefix := netrange.ParseUnmapped(o.Target)
-		has := func(list []policy.Block) bool {
-			_, found := slices.BinarySearchFunc(list, prefix, func(b policy.Block, p netip.Prefix) int { return b.Prefix.Compare(p) })
-			return found
-		}
+		i, isInstalled := searchBlocks(*installed, prefix)
+		_, isSelected := searchBlocks(selection.Blocks, prefix)
 		_, isSkipped := selection.SkippedOrders[prefix]
+		hasFailed := s.nodeReport.findPlace(o.Target).State == blockstate.Failed
 		p := s.newNodePlace(o)
 		switch {
-		case isSkipped, s.nodeReport.hasFailed(o.Target), time.Since(s.ordersChangedAt) > firewallInterval:
-		case has(*installed):
-			p.State = blockstate.InForce
-		case !has(selection.Blocks):
+		case isSkipped, hasFailed, time.Since(s.ordersChangedAt) > firewallInterval:
+		case isInstalled:
+			p.State, p.Until = blockstate.InForce, timeutil.Earlier((*installed)[i].Until, o.Until)
+		case !isSelected:
 			p.State = blockstate.Pending
 		}
 		if p.State == "" {
@@ -108,16 +121,65 @@ func (s *Service) listNewPlaces(blocks []blockstate.Order) (places []blockstate.
 	return append(places, s.listNodePlaces(blockstate.Block, others)...)
 }
 
-func (r *nodeReport) hasFailed(target string) bool {
-	return slices.ContainsFunc(r.pages[:], func(page map[string][]blockstate.Place) bool {
-		return len(page[target]) > 0 && page[target][0].State == blockstate.Failed
-	})
+// findPlace returns what is reported about a target, or the zero value.
+func (r *nodeReport) findPlace(target string) reportedPlace {
+	for _, page := range r.pages {
+		if len(page[target]) > 0 {
+			return page[target][0]
+		}
+	}
+	return reportedPlace{}
+}
+
+// describeLifts says which lifts this node has carried out. Until it has applied the present orders, it repeats itself.
+func (s *Service) describeLifts(w *wanted, header *reportHeader) {
+	method := s.Method()
+	if method != Machine && method != Device {
+		header.LastLift = w.lastLift.UTC()
+		return
+	}
+	holdsNothing := func() bool {
+		return method == Machine && s.installed.Load() == nil && len(s.cfg.Firewall.ListInherited()) == 0
+	}
+	if !w.lastLift.IsZero() && s.appliedVersion.Load() != int64(w.version) && !holdsNothing() {
+		last := s.findBlockReport(s.cfg.Site, s.cfg.Node)
+		header.LastLift, header.Listed = last.LastLift, last.Listed
+		return
+	}
+	r := &s.nodeReport
+	if basis := (listedBasis{s.lists.Selection(), w.version}); basis != r.listedFrom {
+		r.listed, r.listedFrom = findListed(basis.selection, w.lifted), basis
+	}
+	header.LastLift, header.Listed = w.lastLift.UTC(), r.listed
+}
+
+// findListed returns the parts of some sorted, disjoint networks that the lists of users block.
+func findListed(selection *policy.Selection, networks []netip.Prefix) (all []listedEntries) {
+	if len(networks) == 0 {
+		return nil
+	}
+	found := map[listKey][]netip.Prefix{}
+	for list, entry := range selection.EachListed {
+		parts := intersectPrefixes(networks, entry)
+		if len(parts) == 0 {
+			continue
+		}
+		key := listKey{identity.Site(list.Issuer), list.Name}
+		if _, isBlocked := searchBlocks(selection.Blocks, entry); isBlocked {
+			found[key] = append(found[key], parts[:min(len(parts), orders.MaxTargets-len(found[key]))]...)
+		}
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(found), compareListKeys) {
+		all = append(all, listedEntries{key, found[key]})
+	}
+	return all
 }
 
 // updateBlockReports stores the reports that are due. isBusy is false if there is nothing to watch.
 func (s *Service) updateBlockReports(w *wanted) (isBusy bool, err error) {
-	s.updateNodePlaces(w)
 	var header reportHeader
+	s.describeLifts(w, &header)
+	s.updateNodePlaces(w)
 	var exceptions []exception
 	selection, method := s.lists.Selection(), s.Method()
 	hasSkipped := len(selection.Skipped)+len(selection.SkippedOrders) > 0
@@ -144,11 +206,25 @@ func (s *Service) updateSiteReport(w *wanted) (isBusy bool, err error) {
 		blocks = s.listBlockOrders(w.index.All)
 	}
 	places, err := s.cfg.Devices().ListPlaces(blockstate.Block, blocks)
-	if err != nil {
+	entries, errEntries := s.cfg.Devices().ListEntries(blockstate.Block)
+	if err := errors.Join(err, errEntries); err != nil {
 		return true, err
 	}
 	s.markSkipped(places)
-	s.siteReport.setAll(indexPlaces(places, blocks))
+	isOrdered := map[string]bool{}
+	for _, o := range blocks {
+		isOrdered[o.Target] = true
+	}
+	wantedCount := len(places)
+	places = addEntries(places, entries, func(target string) bool {
+		p := netrange.ParseUnmapped(target)
+		isListed := slices.ContainsFunc(list.Blocks, func(b policy.Block) bool { return b.Prefix == p })
+		return coversPrefix(w.lifted, p) && (!isListed || s.appliedVersion.Load() != int64(w.version))
+	})
+	for _, p := range places[wantedCount:] {
+		isOrdered[p.Target] = true
+	}
+	s.siteReport.setAll(indexPlaces(places, func(target string) bool { return isOrdered[target] }))
 	var header reportHeader
 	if len(w.hosts) > 0 {
 		header.Hosts = maps.Clone(w.hosts)

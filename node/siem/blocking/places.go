@@ -6,14 +6,18 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 )
 
 // foldedPlace sums up the states of several targets at one place.
 type foldedPlace struct {
 	blockstate.Place // that of the target which most needs attention
 	targets, inForce int
+	end              time.Time // the earliest that it has confirmed
+	endlessSince     time.Time // of its oldest page that holds a target and names no end
 }
 
 func (f *foldedPlace) add(p *blockstate.Place) {
@@ -27,30 +31,63 @@ func (f *foldedPlace) add(p *blockstate.Place) {
 	}
 }
 
-// listBlockPlaces returns what a site has reported about some targets, once for each node and device. The places lack
-// their Target.
-func (a *Account) listBlockPlaces(site *api.TopologySite, targets []string) (places []blockstate.Place) {
-	var folded []foldedPlace
+// listCountingPages returns the pages of a site's reports, without those that their first page has disowned.
+func (a *Account) listCountingPages(site *api.TopologySite) (list []*storedPage) {
 	pages := a.service.listBlockReports(identity.Site(site.Site))
 	for key, page := range pages {
-		if first := pages[page.reporter]; key != page.reporter && (first == nil || !first.HasPages) {
-			continue
+		if first := pages[page.reporter]; key == page.reporter || first != nil && first.HasPages {
+			list = append(list, page)
 		}
+	}
+	return list
+}
+
+func findReportedPlaces(pages []*storedPage, targets []string) (places []blockstate.Place) {
+	for _, page := range pages {
+		for _, target := range targets {
+			for _, entry := range page.findEntries(target) {
+				places = append(places, entry.readPlace())
+			}
+		}
+	}
+	return places
+}
+
+// foldPlaces returns what a site has reported about some targets, once for each node and device.
+func (a *Account) foldPlaces(site *api.TopologySite, targets []string) (folded []foldedPlace) {
+	for _, page := range a.listCountingPages(site) {
 		isOld := time.Since(page.Checked) >= maxBlockReportAge+site.Limits.Delay
 		for _, target := range targets {
 			for _, entry := range page.findEntries(target) {
-				p := *entry.place
-				if isOld {
-					markUnconfirmed(&p, "its last report is too old")
-				}
+				p := entry.readPlace()
 				i := slices.IndexFunc(folded, func(f foldedPlace) bool { return f.IsAt(p) })
 				if i < 0 {
 					i, folded = len(folded), append(folded, foldedPlace{})
 				}
-				folded[i].add(&p)
+				f := &folded[i]
+				f.end = timeutil.Earlier(f.end, p.Until)
+				switch {
+				case !mayHold(p):
+				case p.Until.IsZero():
+					f.endlessSince = timeutil.Earlier(f.endlessSince, page.Checked)
+				case !p.Until.After(a.now):
+					p.State, p.Detail, p.Partial, p.EndsEarly = blockstate.Pending, "", false, true
+				}
+				if isOld {
+					markUnconfirmed(&p, "its last report is too old")
+				}
+				f.add(&p)
 			}
 		}
 	}
+	return folded
+}
+
+// listBlockPlaces returns the places of a site for some targets of an order, which is nil for a device's own. If address
+// is valid, it answers for that part of the one target. The places lack their Target.
+func (a *Account) listBlockPlaces(o *orders.Order, site *api.TopologySite, targets []string, address netip.Addr) []blockstate.Place {
+	code, places := identity.Site(site.Site), []blockstate.Place{}
+	folded := a.foldPlaces(site, targets)
 	for _, f := range folded {
 		if f.targets < len(targets) {
 			if f.Kind != blockstate.OnNode && len(folded) > 1 {
@@ -62,7 +99,19 @@ func (a *Account) listBlockPlaces(site *api.TopologySite, targets []string) (pla
 		if f.Partial && f.State == blockstate.Unused {
 			f.State = blockstate.InForce
 		}
-		places = append(places, f.Place)
+		f.Until = f.end
+		a.narrowPlace(code, &f.Place, address)
+		checked := checkReports(site, []blockstate.Place{f.Place})
+		switch {
+		case len(checked) == 0, o == nil && !f.Until.After(a.now):
+			continue
+		case o == nil:
+		case !f.endlessSince.IsZero() && mayHold(checked[0]):
+			a.inferEnd(&checked[0], o, code, f.endlessSince)
+		default:
+			checkEnd(&checked[0], o.Until, a.now)
+		}
+		places = append(places, checked[0])
 	}
 	return places
 }
@@ -108,13 +157,13 @@ const detailNodeIsDown = "the node is down, and has not reported this"
 // addSilentNodes gives an effect a place for each node that has not reported it, if others block on their machines.
 func (a *Account) addSilentNodes(e *blockstate.Effect, wantedSince time.Time) {
 	site := a.sites[e.Site]
-	i := slices.IndexFunc(e.Places, func(p blockstate.Place) bool { return p.Kind == blockstate.OnNode && p.State != blockstate.Unused })
-	if site == nil || i < 0 {
+	takesPart := func(p blockstate.Place) bool { return p.Kind == blockstate.OnNode && p.State != blockstate.Unused }
+	if site == nil || !slices.ContainsFunc(e.Places, takesPart) {
 		return
 	}
-	reported, until := len(e.Places), e.Places[i].Until
+	reported := len(e.Places)
 	for _, node := range site.Nodes {
-		p := blockstate.Place{Target: e.Target, Kind: blockstate.OnNode, Name: node.Name, Reach: blockstate.ReachNode, Until: until}
+		p := blockstate.Place{Target: e.Target, Kind: blockstate.OnNode, Name: node.Name, Reach: blockstate.ReachNode}
 		if slices.ContainsFunc(e.Places, p.IsAt) || a.service.findBlockReport(e.Site, node.Name).UsesDevice {
 			continue
 		}

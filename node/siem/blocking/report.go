@@ -147,6 +147,8 @@ func (s *Service) listSitePlaces(orders []blockstate.Order) ([]blockstate.Place,
 	s.deviceOrders.Store(&orders)
 	ordered, err := s.cfg.Devices().ListPlaces(blockstate.Isolate, orders)
 	s.markSkipped(ordered)
+	entries, errEntries := s.cfg.Devices().ListEntries(blockstate.Isolate)
+	ordered = addEntries(ordered, entries, func(string) bool { return true })
 	for _, p := range ordered {
 		// An agent that has its order knows its state better than the device through which the order went.
 		switch i := findAgent(p.Target); {
@@ -159,7 +161,23 @@ func (s *Service) listSitePlaces(orders []blockstate.Order) ([]blockstate.Place,
 			places[i].By = cmp.Or(places[i].By, p.By)
 		}
 	}
-	return places, err
+	return places, errors.Join(err, errEntries)
+}
+
+// addEntries completes the places of the wanted targets with what the devices really have: an entry with an earlier
+// end, or one that has not been removed after a lift.
+func addEntries(places, entries []blockstate.Place, isLifted func(target string) bool) []blockstate.Place {
+	for _, entry := range entries {
+		i := slices.IndexFunc(places, func(p blockstate.Place) bool { return p.Target == entry.Target && p.IsAt(entry) })
+		switch {
+		case i < 0 && isLifted(entry.Target):
+			places = append(places, entry)
+		case i >= 0 && entry.State == blockstate.InForce && places[i].State == blockstate.Pending && places[i].Detail == "":
+			entry.By, entry.Until = places[i].By, timeutil.Earlier(entry.Until, places[i].Until)
+			places[i] = entry
+		}
+	}
+	return places
 }
 
 // listNodePlaces returns the state of the orders in this node's firewall. It returns none if a device blocks instead.
@@ -168,10 +186,14 @@ func (s *Service) listNodePlaces(action blockstate.Action, orders []blockstate.O
 	if method == Device || len(orders) == 0 {
 		return nil
 	}
+	// The kernel is read second, so that it is no older than the blocks.
+	installed := *cmp.Or(s.installed.Load(), &[]policy.Block{})
 	status := s.readFirewall()
 	for _, o := range orders {
 		p := s.newNodePlace(o)
 		prefix := netrange.ParseUnmapped(o.Target) // no entry contains an invalid one
+		held, isPartial := s.listHeldParts(status.Entries, prefix)
+		end := findHeldEnd(installed, held, o.Until)
 		switch {
 		case method == None && action == blockstate.Block:
 			p.State, p.Detail = blockstate.Unused, policy.ReasonDeclined
@@ -179,10 +201,11 @@ func (s *Service) listNodePlaces(action blockstate.Action, orders []blockstate.O
 			p.State, p.Detail = blockstate.Failed, cmp.Or(status.Reason, "nobody has chosen how this site blocks")
 		case method != Machine:
 			p.State, p.Detail = blockstate.Unused, "this site does not block on its nodes"
-		case coversPrefix(status.Entries, prefix):
-			p.State = blockstate.InForce
-		case s.holdsUnspared(status.Entries, prefix):
-			p.State, p.Detail, p.Partial = blockstate.InForce, s.lists.Selection().SkippedOrders[prefix].Reason, true
+		case len(held) > 0 && !end.IsZero():
+			p.State, p.Until, p.Partial = blockstate.InForce, end, isPartial
+			if isPartial {
+				p.Detail = s.lists.Selection().SkippedOrders[prefix].Reason
+			}
 		case status.Reason != "" || time.Since(timeutil.Later(o.At, s.ordersChangedAt)) > blockstate.MaxReportAge:
 			p.State, p.Detail = blockstate.Failed, cmp.Or(status.Reason, "the address is not in the block list that is in force")
 		default:
@@ -218,17 +241,24 @@ func coversPrefix(networks []netip.Prefix, p netip.Prefix) bool {
 	return len(found) == 1 && found[0].Bits() <= p.Bits()
 }
 
-// holdsUnspared reports whether a network has protected addresses, and the kernel has all the rest of it.
-func (s *Service) holdsUnspared(entries []netip.Prefix, p netip.Prefix) bool {
+// listHeldParts returns p if the kernel has all of it. If p has protected addresses and the kernel has all the rest, it
+// returns that rest.
+func (s *Service) listHeldParts(entries []netip.Prefix, p netip.Prefix) (parts []netip.Prefix, isPartial bool) {
+	if coversPrefix(entries, p) {
+		return []netip.Prefix{p}, false
+	}
 	if p.IsSingleIP() || !s.lists.Selection().SkippedOrders[p].Spared {
-		return false
+		return nil, false
 	}
 	place := s.appliedPlace.Load()
 	rest := place.Own.Subtract([]netip.Prefix{p})
 	if len(rest) == 0 { // only a confirmed order has any of it blocked
 		rest = place.Essential.Subtract([]netip.Prefix{p})
 	}
-	return len(rest) > 0 && !slices.ContainsFunc(rest, func(part netip.Prefix) bool { return !coversPrefix(entries, part) })
+	if slices.ContainsFunc(rest, func(part netip.Prefix) bool { return !coversPrefix(entries, part) }) {
+		return nil, false
+	}
+	return rest, true
 }
 
 // markSkipped gives the reason to each place that lacks its order because the address is protected or does not fit.

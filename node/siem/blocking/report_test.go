@@ -9,6 +9,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/enforce"
+	"fengsui/node/site/policy"
 	"fengsui/node/storage/docstore/docstoretest"
 )
 
@@ -117,6 +118,9 @@ func TestTheServiceReportsWhatItHasRecentlySeen(t *testing.T) {
 		wantState(blockstate.Pending)
 
 		firewall.status.Entries = []netip.Prefix{netip.MustParsePrefix("10.0.0.8/31")}
+		if err := n.Apply(t.Context(), []policy.Block{{Prefix: firewall.status.Entries[0]}}); err != nil {
+			t.Fatal(err)
+		}
 		update()
 		since := wantState(blockstate.InForce).Since
 		<-time.After(blockstate.MaxReportAge + time.Second)

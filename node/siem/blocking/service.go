@@ -63,6 +63,8 @@ type Devices interface {
 	RequestAgain(context.Context, blockstate.Person, *orders.Order, *OrderRequest) (*orders.Order, error)
 	// ListPlaces returns the state on each device of the given orders, and of those that the device was given directly.
 	ListPlaces(blockstate.Action, []blockstate.Order) ([]blockstate.Place, error)
+	// ListEntries returns what the devices have or may have, whether or not it is still wanted.
+	ListEntries(blockstate.Action) ([]blockstate.Place, error)
 }
 
 // Sources connects the Service to the parts of the node that open after it.
@@ -138,6 +140,7 @@ type Service struct {
 	lastSaved        *[]policy.Block
 
 	installed       atomic.Pointer[[]policy.Block]       // the blocks that the machine's firewall last accepted
+	appliedVersion  atomic.Int64                         // of the orders that the firewall or the device's list last took
 	savedSelections *lwwstore.Collection[[]netip.Prefix] // by node
 
 	appliedPlace   atomic.Pointer[policy.Place] // with which the lists were last applied
@@ -322,12 +325,14 @@ func (s *Service) Apply(ctx context.Context, blocks []policy.Block) error {
 	s.hasBlocks = s.choice.Method != "" && place.IsDevice == (s.resolveMethod(s.choice.Method) == Device)
 	s.mu.Unlock()
 	if method == Device {
+		s.appliedVersion.Store(int64(place.OrdersVersion))
 		_, _, err := s.checkDevice()
 		return err
 	}
 	err := s.cfg.Firewall.Apply(ctx, blocks)
 	if err == nil {
 		s.installed.Store(&blocks)
+		s.appliedVersion.Store(int64(place.OrdersVersion))
 	}
 	s.hasApplied.Store(true)
 	if method == None && errors.Is(err, enforce.ErrOff) {

@@ -34,6 +34,10 @@ type wantedBlocks struct {
 	direct  []netip.Prefix        // the blocks that were given straight to devices
 	version int                   // rises with each change to an order for this site
 
+	// These come from the orders that would still last if they had not been lifted.
+	lastLift time.Time
+	lifted   []netip.Prefix // of blocks; sorted and disjoint
+
 	readAt, nextEnd time.Time
 	treeChanged     <-chan struct{}
 }
@@ -89,11 +93,16 @@ func (s *Service) readWantedBlocks() (wantedBlocks, error) {
 		added = index.All
 	}
 	w.index = index
+	var lifted []netip.Prefix
 	for _, o := range added {
 		if !isForSite(o) {
 			continue
 		}
 		w.version++
+		if at := o.FindLastLift(); !at.IsZero() && o.Until.After(now) {
+			w.lastLift, w.nextEnd = timeutil.Later(w.lastLift, at), timeutil.Earlier(w.nextEnd, o.Until)
+			lifted = append(lifted, o.ListLifted(s.cfg.Tree, s.cfg.Site)...)
+		}
 		if !o.IsActive(now) || !o.AppliesAt(s.cfg.Tree, s.cfg.Site) {
 			continue
 		}
@@ -107,6 +116,9 @@ func (s *Service) readWantedBlocks() (wantedBlocks, error) {
 				w.entries = s.appendEntry(w.entries, o, prefix)
 			}
 		}
+	}
+	if len(lifted) > 0 {
+		w.lifted = orders.SortPrefixes(append(lifted, w.lifted...))
 	}
 	return *w, nil
 }

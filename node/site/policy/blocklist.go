@@ -171,7 +171,7 @@ func parseBlocklist(d Document, site string) *parsedList {
 		e := candidate{line: lineNumber}
 		e.Block = Block{Prefix: prefix, Until: d.Until}
 		// In a list that a user wrote, a comment means nothing.
-		if d.hasExpiringLines() {
+		if d.mirrorsOrders() {
 			e.Until = timeutil.Earlier(lineExpiry(line), d.Until)
 			e.Confirmed = onlyAt != "" && !strings.Contains(comment, unconfirmedMark)
 			e.reference, _, _ = strings.Cut(strings.TrimSpace(comment), " ")
@@ -209,7 +209,7 @@ func (l *parsedList) explainRefusal() string {
 // have been lifted, or have followed its host to another address. A node keeps an order until its lines have expired.
 func (l *parsedList) dropKnownOrders(hasOrder func(string, Block) bool) {
 	isKnown := func(e candidate) bool { return hasOrder(e.reference, e.Block) }
-	if hasOrder != nil && l.key.hasExpiringLines() && slices.ContainsFunc(l.entries, isKnown) {
+	if hasOrder != nil && l.key.mirrorsOrders() && slices.ContainsFunc(l.entries, isKnown) {
 		l.entries = slices.Clone(slices.DeleteFunc(slices.Clone(l.entries), isKnown))
 	}
 }

@@ -109,20 +109,20 @@ func (a *Applier) openBody(ctx context.Context, d DocumentVersions, version uint
 	opened.text, err = decodeBody(body)
 	if err != nil {
 		opened.refusal = err.Error()
-	} else if d.hasExpiringLines() {
+	} else if d.mirrorsOrders() {
 		opened.text = opened.window.dropExpired(opened.text, a.Now())
 	}
 	return opened, nil
 }
 
-// hasExpiringLines reports whether lines of the document can expire.
-func (k Key) hasExpiringLines() bool {
+// mirrorsOrders reports whether the document is a block list that the site writes from its orders.
+func (k Key) mirrorsOrders() bool {
 	return k.Kind == KindBlocklist && strings.HasPrefix(k.Name, TriagePrefix)
 }
 
 // Unexpired returns the text of a document without the lines that have expired at now.
 func Unexpired(key Key, text []byte, now time.Time) []byte {
-	if !key.hasExpiringLines() {
+	if !key.mirrorsOrders() {
 		return text
 	}
 	return new(window).dropExpired(text, now)

@@ -64,7 +64,7 @@ func (basis *selectionBasis) listChanges(last *Selection, place *Place, lists []
 		if wasPresent {
 			present++
 		}
-		isPlain := list.key.hasExpiringLines() && len(list.invalid) == 0 && len(last.Skipped[list.key].Entries) == 0
+		isPlain := list.key.mirrorsOrders() && len(list.invalid) == 0 && len(last.Skipped[list.key].Entries) == 0
 		gone, come := trimEqualEnds(old, list.entries, func(a, b *candidate) bool { return a.Block == b.Block })
 		if !isPlain && (!list.isSelected || len(gone)+len(come) > 0) {
 			return nil, nil, false

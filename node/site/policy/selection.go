@@ -127,13 +127,26 @@ func (s *Selection) ListSkipped(failed map[netip.Prefix]error) map[Key]Skipped {
 
 // FindLists returns the lists that users have issued and that block an address.
 func (s *Selection) FindLists(address netip.Addr) (keys []Key) {
-	for _, list := range s.lists {
-		covers := slices.ContainsFunc(list.entries, func(e candidate) bool { return e.Prefix.Contains(address) })
-		if covers && !list.key.hasExpiringLines() {
-			keys = append(keys, list.key)
+	for list, entry := range s.EachListed {
+		if entry.Contains(address) && !slices.Contains(keys, list) {
+			keys = append(keys, list)
 		}
 	}
 	return keys
+}
+
+// EachListed yields the entries of the lists that users have issued, without their protected addresses.
+func (s *Selection) EachListed(yield func(Key, netip.Prefix) bool) {
+	for _, list := range s.lists {
+		if list.key.mirrorsOrders() {
+			continue
+		}
+		for _, e := range list.entries {
+			if !yield(list.key, e.Prefix) {
+				return
+			}
+		}
+	}
 }
 
 // candidate is an entry of a list or an order.
@@ -306,7 +319,7 @@ func (s *selector) admitList(list candidateList) {
 		}
 	}
 	limit := cmp.Or(s.place.Limit, len(s.admitted)+len(added))
-	holdsOrders := list.key == Key{} || list.key.hasExpiringLines()
+	holdsOrders := list.key == Key{} || list.key.mirrorsOrders()
 	if !holdsOrders && len(s.admitted)+len(added) > limit {
 		limit -= s.place.Reserve
 	}

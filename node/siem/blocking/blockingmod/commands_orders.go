@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
@@ -65,6 +64,9 @@ func enforceExtendCommand() command.Command {
 				}
 				r.Target = f.Args[0]
 				result, err := ExtendOrders.Call(ctx, c, api.BodyOf(*r))
+				if err == nil {
+					err = AwaitSites(ctx, f, c, result.Orders)
+				}
 				return presentResult(f, result, err)
 			}
 		})
@@ -124,14 +126,17 @@ func CheckInForce(list []orders.Status) error {
 func AwaitSites(ctx context.Context, f *command.Flags, c *api.Client, list []orders.Status) error {
 	tree, _ := c.Topology(ctx) // without the right to see the tree, nothing is awaited
 	isAwaited := func(o orders.Status) bool {
-		if slices.ContainsFunc(o.Lifting, func(site identity.Site) bool { return tree.Find(site.String()).CanBeAsked() }) {
-			return true
+		// A node that is down will not answer soon.
+		isWaiting := func(e blockstate.Effect) bool {
+			return e.State == blockstate.Pending && tree.Find(e.Site.String()).CanBeAsked()
 		}
-		return slices.ContainsFunc(o.Effects, func(e blockstate.Effect) bool {
-			// A node that is down will not report the end soon.
-			isEnding := o.State == orders.Lifted && e.Outcome.Holds()
-			return (e.State == blockstate.Pending || isEnding) && tree.Find(e.Site.String()).CanBeAsked()
-		})
+		isEnding := func(e blockstate.Effect) bool {
+			return isWaiting(e) || e.Outcome.Holds() && tree.Find(e.Site.String()).CanBeAsked()
+		}
+		if o.State == orders.Lifted {
+			return slices.ContainsFunc(o.Effects, isEnding)
+		}
+		return slices.ContainsFunc(o.Effects, isWaiting) || slices.ContainsFunc(o.Remains, isEnding)
 	}
 	deadline := time.Now().Add(answerTimeout)
 	return command.Poll(ctx, f.Env, true, func() (string, error) {
@@ -182,9 +187,7 @@ func FormatOrders(f *command.Flags, list []orders.Status, isDetailed bool) strin
 		} else {
 			b.WriteString(formatEffects(f, o.Effects, isDetailed))
 		}
-		for _, site := range o.Lifting {
-			fmt.Fprintf(&b, "  %s  %s  %s\n", site, command.OneLine(o.Label()), f.T("has not reported the end yet"))
-		}
+		b.WriteString(formatRemains(f, o.Remains) + formatStillListed(f, o.StillListed))
 	}
 	return b.String()
 }

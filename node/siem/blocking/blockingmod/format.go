@@ -2,11 +2,13 @@ package blockingmod
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"fengsui/node/module/command"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 )
 
 // FormatOutcome returns the state of a block or an isolation in the user's language.
@@ -28,12 +30,16 @@ func FormatBlock(f *command.Flags, address string, o blockstate.Outcome) string 
 func formatOrderList(f *command.Flags, list blocking.OrderList, isDetailed bool) string {
 	var b strings.Builder
 	if a := list.Address; a != nil {
-		b.WriteString(FormatBlock(f, a.Address, a.Outcome))
+		if a.Outcome.State == "" && len(a.StillListed) > 0 {
+			b.WriteString(f.Sprintf("block of %s: only by block lists of the sites below\n", a.Address))
+		} else {
+			b.WriteString(FormatBlock(f, a.Address, a.Outcome))
+		}
 		// Otherwise the one order or list below says the same.
 		if list.Total+len(list.Lists) != 1 || len(list.Orders) == 1 && list.Orders[0].Target != a.Address {
 			b.WriteString(formatEffects(f, a.Effects, true /* isDetailed */))
 		}
-		b.WriteString(formatRemains(f, a.Lifting))
+		b.WriteString(formatRemains(f, a.Lifting) + formatStillListed(f, a.StillListed))
 		for _, traffic := range a.NotStopped {
 			b.WriteString(f.Sprintf("  not stopped: %s\n", command.OneLine(f.Env.Message(traffic))))
 		}
@@ -76,16 +82,27 @@ func formatEffects(f *command.Flags, effects []blockstate.Effect, isDetailed boo
 			continue
 		}
 		state := FormatOutcome(f, e.Outcome)
-		if e.Outcome.State != blockstate.OutcomePartial {
+		namesPlaces := e.Outcome.State == blockstate.OutcomePartial ||
+			slices.ContainsFunc(e.Places, func(p blockstate.Place) bool { return p.EndsEarly })
+		if !namesPlaces {
 			state += "  " + f.Env.Message(e.Explain())
 		}
 		fmt.Fprintf(&b, "  %s  %s\n", e.Site, command.OneLine(strings.TrimSpace(e.Target+"  "+state)))
 		for _, p := range e.Places {
-			if e.Outcome.State == blockstate.OutcomePartial && (p.State != blockstate.InForce || p.Partial) {
+			if namesPlaces && (p.State != blockstate.InForce || p.Partial || p.EndsEarly) {
 				line := fmt.Sprintf("%s %s  %s  %s", f.T(p.Kind), p.Name, nameState(f, p.State), f.Env.Message(p.Detail))
 				b.WriteString("    " + command.OneLine(strings.TrimSpace(line)) + "\n")
 			}
 		}
+	}
+	return b.String()
+}
+
+func formatStillListed(f *command.Flags, lists []orders.StillListed) string {
+	var b strings.Builder
+	for _, l := range lists {
+		line := f.Sprintf("%s stays blocked by the block list %s of %s", orders.FormatLabel(l.Targets), l.Name, l.Issuer)
+		fmt.Fprintf(&b, "  %s  %s\n", l.Site, command.OneLine(line))
 	}
 	return b.String()
 }
@@ -96,7 +113,7 @@ func formatRemains(f *command.Flags, effects []blockstate.Effect) string {
 	for _, e := range effects {
 		var names []string
 		for _, p := range e.Places {
-			if p.Holds() || p.State == blockstate.Unconfirmed {
+			if p.Holds() || p.State == blockstate.Unconfirmed || p.State == blockstate.Pending {
 				names = append(names, p.Name)
 			}
 		}

@@ -90,9 +90,11 @@ type Place struct {
 	Detail string    `json:"detail,omitempty" doc:"what it stops, or why it does not"`
 	By     Person    `json:"by,omitzero"`
 	Since  time.Time `json:"since,omitzero" doc:"of an isolation: when this state began"`
-	Until  time.Time `json:"until" doc:"the zero time for a block list without an end"`
+	Until  time.Time `json:"until" doc:"the end that it holds; the zero time if it holds nothing, or a block list without an end"`
 
 	Partial bool `json:"partial,omitempty" doc:"only some of the addresses are blocked here"`
+	// EndsEarly keeps an effect from being in force, even while the place is.
+	EndsEarly bool `json:"ends_early,omitempty" doc:"it has not confirmed the end of the order, but only the earlier one in until"`
 }
 
 // IsAt reports whether two places are the same node, agent or device.
@@ -111,7 +113,7 @@ type Effect struct {
 	Summary string        `json:"summary"`
 	By      []Person      `json:"by"`
 	Since   time.Time     `json:"since,omitzero" doc:"when a place last failed, or else when its reach came into force"`
-	Until   time.Time     `json:"until" doc:"when its reach ends or, if no place is in force, its last order"`
+	Until   time.Time     `json:"until" doc:"when its reach ends; with no place in force, the end that one has held, or else that of its last order"`
 	Places  []Place       `json:"places"`
 	Outcome Outcome       `json:"outcome"`
 }
@@ -125,7 +127,7 @@ func (e *Effect) HasFailed() bool { return e != nil && e.State == Failed }
 // Explain returns the reason for the effect's state: that of a place in this state, or else the summary.
 func (e *Effect) Explain() string {
 	for _, p := range e.Places {
-		if p.State == e.State && (p.State != InForce || p.Partial) && p.Detail != "" {
+		if p.State == e.State && (p.State != InForce || p.Partial) && p.Detail != "" || p.EndsEarly && e.State != Failed {
 			return p.Detail
 		}
 	}
@@ -146,14 +148,27 @@ type Key struct {
 // effects collects the orders and places of one action.
 type effects map[Key]*Effect
 
-func (all effects) add(key Key, by Person, until time.Time) *Effect {
+func (all effects) find(key Key) *Effect {
 	if all[key] == nil {
 		all[key] = &Effect{Site: key.Site, Target: key.Target, By: []Person{}, Places: []Place{}}
 	}
-	e := all[key]
-	e.addPerson(by)
-	e.Until = timeutil.Later(e.Until, until)
-	return e
+	return all[key]
+}
+
+// AddPlace adds what a place has reported. Call [Effect.Conclude] afterwards.
+func (e *Effect) AddPlace(p Place) {
+	e.addPerson(p.By)
+	e.Until = timeutil.Later(e.Until, p.Until)
+	e.Places = append(e.Places, p)
+}
+
+// AddOrder adds an order that wants the effect. Call [Effect.Conclude] afterwards.
+func (e *Effect) AddOrder(o Order, now time.Time) {
+	e.addPerson(o.By)
+	e.Until = timeutil.Later(e.Until, o.Until)
+	if now.Sub(o.At) < MaxReportAge {
+		e.State = Pending // stays only if the site has reported no place
+	}
 }
 
 func (e *Effect) addPerson(by Person) {
@@ -167,16 +182,13 @@ func Combine(action Action, orders []Order, places map[identity.Site][]Place, no
 	all := effects{}
 	for site, list := range places {
 		for _, p := range list {
-			if p.Until.After(now) {
-				e := all.add(Key{site, p.Target}, p.By, p.Until)
-				e.Places = append(e.Places, p)
+			if p.Until.After(now) || p.EndsEarly {
+				all.find(Key{site, p.Target}).AddPlace(p)
 			}
 		}
 	}
 	for _, o := range orders {
-		if e := all.add(Key{o.Site, o.Target}, o.By, o.Until); now.Sub(o.At) < MaxReportAge {
-			e.State = Pending // stays only if the site has reported no place
-		}
+		all.find(Key{o.Site, o.Target}).AddOrder(o, now)
 	}
 	for _, e := range all {
 		e.Action = action
@@ -193,6 +205,7 @@ func (e *Effect) Conclude() {
 	has := map[State]bool{}
 	for i, p := range e.Places {
 		has[p.State] = true
+		has[Pending] = has[Pending] || p.State == InForce && p.EndsEarly
 		if p.State == InForce && p.Detail == "" {
 			e.Places[i].Detail = p.Reach.describe()
 		}
@@ -203,6 +216,9 @@ func (e *Effect) Conclude() {
 		if p.State == Failed && p.Since.After(failedAt) {
 			failedAt = p.Since
 		}
+	}
+	if i := slices.IndexFunc(e.Places, func(p Place) bool { return p.EndsEarly }); i >= 0 && e.Reach == "" {
+		e.Until = e.Places[i].Until
 	}
 	switch {
 	case has[Failed]:

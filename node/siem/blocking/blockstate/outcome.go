@@ -147,7 +147,7 @@ func (e *Effect) SetState(state State, summary string) {
 		if p.State != Unused || p.Kind == OnNode && usesNodes {
 			e.Outcome.Wanted++
 		}
-		if p.State == InForce && !p.Partial {
+		if p.State == InForce && !p.Partial && !p.EndsEarly {
 			e.Outcome.InForce++
 		}
 		holdsSome = holdsSome || p.Holds()

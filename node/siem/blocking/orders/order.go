@@ -139,6 +139,26 @@ func (o *Order) AppliesAt(tree *topology.Lineage, site identity.Site) bool {
 	return o.WasGivenFor(tree, site) && !slices.ContainsFunc(o.Excluded, func(s Scope) bool { return s.Contains(tree, site) })
 }
 
+// FindLastLift returns when the order was last lifted, wholly or in part, or else the zero time.
+func (o *Order) FindLastLift() time.Time {
+	for _, c := range slices.Backward(o.History) {
+		if c.Verb.isLift() {
+			return timeutil.Later(c.At, o.Lifted)
+		}
+	}
+	return o.Lifted
+}
+
+// FindLiftAt returns when the order ceased to apply at a site of its scope, or else the zero time.
+func (o *Order) FindLiftAt(tree *topology.Lineage, site identity.Site) time.Time {
+	for _, c := range o.History {
+		if c.Verb == Exclude && c.Excluded.Contains(tree, site) {
+			return timeutil.Earlier(c.At, o.Lifted)
+		}
+	}
+	return o.Lifted
+}
+
 // MayBeChangedBy reports whether a site may extend or lift the order. Tiers are compared instead of sites, so that the new
 // city of a moved county takes over the orders of its old one.
 func (o *Order) MayBeChangedBy(site identity.Site) bool { return !topology.Outranks(o.Owner, site) }

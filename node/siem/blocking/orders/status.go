@@ -62,6 +62,17 @@ type Status struct {
 	MayChange bool                `json:"may_change" doc:"this site may extend or lift it"`
 	Addresses []string            `json:"addresses" doc:"to which it applies now"`
 	Sites     Tally               `json:"sites"`
-	Effects   []blockstate.Effect `json:"effects" doc:"at each site; of a lifted order, where it was last reported as still in force"`
-	Lifting   []identity.Site     `json:"lifting,omitempty" doc:"the excluded sites that have not reported its end yet"`
+	Effects   []blockstate.Effect `json:"effects" doc:"at each site; of a lifted order, where the lift is not confirmed"`
+	Lifting   []identity.Site     `json:"lifting,omitempty" doc:"the sites of remains"`
+
+	Remains     []blockstate.Effect `json:"remains,omitempty" doc:"of an active order: where a lift for a target or a site is not confirmed"`
+	StillListed []StillListed       `json:"still_listed,omitempty" doc:"the block lists that block what has been lifted"`
+}
+
+// StillListed is a block list that keeps addresses blocked at a site although an order on them has been lifted.
+type StillListed struct {
+	Site    identity.Site `json:"site" doc:"where it blocks them"`
+	Issuer  identity.Site `json:"issuer"`
+	Name    string        `json:"name"`
+	Targets []string      `json:"targets"`
 }

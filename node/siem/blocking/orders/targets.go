@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/federation/topology"
+	"fengsui/gmcrypto/identity"
 	"fengsui/internal/netrange"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/site/policy"
@@ -83,6 +85,27 @@ func (o *Order) Prefixes() []netip.Prefix {
 	return policy.NewProtectedSet(removed).Subtract(prefixes)
 }
 
+// AsGiven returns the order with the targets that have been lifted alone since. Only its targets may be read.
+func (o *Order) AsGiven() *Order {
+	if !slices.ContainsFunc(o.History, func(c Change) bool { return c.Verb == Remove }) {
+		return o
+	}
+	return &Order{Terms: o.Terms, prefixes: parseTargets(o.Target)}
+}
+
+// ListLifted returns the addresses and networks for which the order has been lifted at a site, sorted and disjoint.
+func (o *Order) ListLifted(tree *topology.Lineage, site identity.Site) (lifted []netip.Prefix) {
+	if !o.FindLiftAt(tree, site).IsZero() {
+		return o.AsGiven().Prefixes()
+	}
+	for _, c := range o.History {
+		if c.Verb == Remove {
+			lifted = append(lifted, netrange.ParseUnmapped(c.Removed))
+		}
+	}
+	return SortPrefixes(lifted)
+}
+
 // Targets returns [Order.Prefixes] as text, or else the host's name.
 func (o *Order) Targets() []string {
 	if prefixes := o.Prefixes(); len(prefixes) > 0 || o.Target == "" || o.Action != blockstate.Isolate {
@@ -92,8 +115,10 @@ func (o *Order) Targets() []string {
 }
 
 // Label returns the first targets, for a heading.
-func (o *Order) Label() string {
-	targets := o.Targets()
+func (o *Order) Label() string { return FormatLabel(o.Targets()) }
+
+// FormatLabel returns the first targets, and counts the others.
+func FormatLabel(targets []string) string {
 	if more := len(targets) - maxTargetsShown; more > 0 {
 		return fmt.Sprintf("%s +%d", strings.Join(targets[:maxTargetsShown], ", "), more)
 	}
