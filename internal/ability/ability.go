@@ -31,6 +31,7 @@ const (
 	RefuseOldPeers
 	ConfirmRevocations
 	ConfirmLifts
+	EndRows
 )
 
 // table gives each ability its first level. The level 7 is that of release 0.7.0.
@@ -44,6 +45,7 @@ var table = [...]struct {
 
 	ConfirmRevocations: {8, "confirm_revocations", "执行上级下达的站点吊销", "carry out a revocation from above"},
 	ConfirmLifts:       {8, "confirm_lifts", "确认封禁的到期时间和解除", "confirm the ends and the lifts of blocks"},
+	EndRows:            {8, "end_rows", "按各行的解封时间解除名单中的封禁", "end each row of a block list at its own time"},
 }
 
 // Name returns the ability's name in the API.

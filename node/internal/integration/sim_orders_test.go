@@ -364,3 +364,35 @@ func TestADeviceEntryFromTheLostPeriodEndsWithItsOrder(t *testing.T) {
 		})
 	}
 }
+
+func TestAnOfflineCountyIsNamedWithTheEndThatItHolds(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		city.wantOutput("response block", "45.51.0.10 --site 440106 --duration 10m --reason test", "in force")
+		city.wantOutput("response block", "45.51.0.20 45.51.0.30 --site 440106 --duration 1d --reason test", "in force")
+		county.off()
+		city.shows("440106", "offline", func(s api.TopologySite) bool { return s.Link == "offline" })
+		city.wantOutput("enforce extend", "45.51.0.10 --duration 9d", "node n1 not confirmed it holds until")
+		const remains = "440106 45.51.0.20 has not reported the end yet (n1)"
+		city.wantOutput("enforce lift", "45.51.0.20", remains)
+		city.s.pass(10 * time.Minute)
+		city.wantOutput("enforce list", "", remains, "45.51.0.10 on its way", "it held until")
+
+		county.on()
+		county.awaitBlocks("45.51.0.10", "45.51.0.30")
+		city.awaitOutput("enforce list", "45.51.0.10", "block of 45.51.0.10: in force")
+		if got := city.wantOutput("enforce list", "").stdout; strings.Contains(got, "has not") {
+			city.s.t.Errorf("the county is back, and the list still says:\n%s", got)
+		}
+	})
+}
+
+func TestALiftNamesTheListOfTheCounty(t *testing.T) {
+	runWithBlockingCounty(t, func(city, county *simNode) {
+		county.issueText("blocklist", "own", "101.33.20.0/27")
+		county.awaitBlocks("101.33.20.0/27")
+		city.wantOutput("response block", "101.33.20.8 --site all --reason test")
+		const stays = "440106 101.33.20.8 stays blocked by the block list own of 440106"
+		city.wantOutput("enforce lift", "101.33.20.8", stays)
+		city.wantOutput("enforce list", "101.33.20.8", stays)
+	})
+}

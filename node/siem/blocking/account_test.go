@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
@@ -256,6 +257,34 @@ func TestABlockListIsInTheAccount(t *testing.T) {
 	}
 }
 
+func TestARowOfABlockListEndsAtItsOwnTime(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		n, _ := newBlockingSite(t, "n1")
+		end := time.Now().Add(time.Hour)
+		first := testAttacker + " # scanner" + policy.FormatRowEnd(end) + "\n192.0.2.7\n"
+		n.issue([]string{first}, 1)
+		if got := n.ask(t, testAttacker).Lists[0]; !got.Until.Equal(end) || got.Reason != "scanner" || !got.Effects[0].Until.Equal(end) {
+			t.Errorf("got %+v, want the reason scanner and the end %v", got, end)
+		}
+		n.issue([]string{first, testAttacker + "\n"}, 1)
+		if got := n.wantAddress(t, testAttacker, "in part").Effects[0].Places[0]; !got.EndsEarly || !got.Until.Equal(end) {
+			t.Errorf("got %+v, want the end of the version that the node has", got)
+		}
+
+		n.issue([]string{first}, 1)
+		<-time.After(time.Hour)
+		n.wantAddress(t, testAttacker, "-")
+		n.wantAddress(t, "192.0.2.7", "in force")
+		if got := n.ask(t, testAttacker).Lists; len(got) != 0 {
+			t.Errorf("got %+v after the row's end, want no list", got)
+		}
+		n.tree.AbilityLevel = ability.Minimum
+		if got := n.ask(t, testAttacker).Lists; len(got) != 1 || len(got[0].Lifting) != 1 {
+			t.Errorf("got %+v, want the site of release 0.7.0 that still blocks the row", got)
+		}
+	})
+}
+
 func TestANewOrderIsReportedAtTheSameCostHoweverManyStand(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const newOrders = 100
@@ -307,9 +336,9 @@ func FuzzListText(f *testing.F) {
 		}
 		list := parseListText(text)
 		want := slices.ContainsFunc(list.entries, func(e listEntry) bool {
-			return e.prefix.Contains(a) && (e.site == "" || e.site == testSite)
+			return e.prefix.Contains(a) && e.until.After(time.Time{}) && (e.site == "" || e.site == testSite)
 		})
-		if got := list.find(netip.PrefixFrom(a, a.BitLen()), testSite); (got != nil) != want {
+		if got := list.find(netip.PrefixFrom(a, a.BitLen()), testSite, time.Time{}); (got != nil) != want {
 			t.Errorf("find(%s) = %v, want found: %t", a, got, want)
 		}
 	})

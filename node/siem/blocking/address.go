@@ -54,7 +54,7 @@ func (a *Account) EachBlock(text string, isInScope func(identity.Site) bool) ite
 		}
 		var lists []*issuedList
 		for _, l := range a.lists {
-			if l.texts[l.Policy.Version].find(p, "") != nil {
+			if l.texts[l.Policy.Version].find(p, "", a.now) != nil {
 				lists = append(lists, l)
 			}
 		}

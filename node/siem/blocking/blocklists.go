@@ -10,7 +10,9 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ability"
 	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
@@ -24,7 +26,7 @@ type ListStatus struct {
 	Name    string        `json:"name"`
 	Version uint64        `json:"version"`
 	At      time.Time     `json:"at" doc:"when this version was issued"`
-	Until   time.Time     `json:"until,omitzero" doc:"absent: until it is withdrawn"`
+	Until   time.Time     `json:"until,omitzero" doc:"of the list, or of the entry if that ends sooner; absent: until it is withdrawn"`
 	Entries int           `json:"entries"`
 	Entry   string        `json:"entry,omitempty" doc:"the one that covers the address that was asked for"`
 	Line    int           `json:"line,omitempty" doc:"of that entry"`
@@ -47,6 +49,7 @@ type listEntry struct {
 	prefix        netip.Prefix
 	line          int
 	site, comment string
+	until         time.Time // [policy.NoEnd] unless its row has an end
 }
 
 func compareEntry(e listEntry, p netip.Prefix) int {
@@ -58,15 +61,16 @@ func parseListText(text string) *listText {
 	number := 0
 	for line := range strings.Lines(text) {
 		number++
+		line, until, err := policy.CutRowEnd(line)
 		_, comment, _ := strings.Cut(line, "#")
 		comment = strings.Trim(comment, "#*-= \t\r\n")
 		isEntry, isValid := policy.ClassifyBlocklistLine(line)
 		if number == 1 && !isEntry {
 			t.title = comment
 		}
-		if isEntry && isValid {
+		if isEntry && isValid && err == nil {
 			prefix, site := policy.BlocklistEntry(line)
-			t.entries = append(t.entries, listEntry{prefix, number, site, comment})
+			t.entries = append(t.entries, listEntry{prefix, number, site, comment, cmp.Or(until, policy.NoEnd)})
 			if !slices.Contains(t.lengths, prefix.Bits()) {
 				t.lengths = append(t.lengths, prefix.Bits())
 			}
@@ -77,31 +81,34 @@ func parseListText(text string) *listText {
 	return t
 }
 
-// find returns the narrowest entry that contains p, or else the first one within p. With an invalid p it returns any
-// entry. The entry applies at the site, or at any if that is "".
-func (t *listText) find(p netip.Prefix, site identity.Site) *listEntry {
+// find returns the entry around p that lasts longest, the narrowest first, or else the first one within p. With an invalid p
+// it returns any entry. The entry has not ended by now, and applies at the site, or at any if that is "".
+func (t *listText) find(p netip.Prefix, site identity.Site, now time.Time) (found *listEntry) {
 	if t == nil {
 		return nil
 	}
-	scan := func(from netip.Prefix, matches func(netip.Prefix) bool) *listEntry {
-		i, _ := slices.BinarySearchFunc(t.entries, from, compareEntry)
-		for ; i < len(t.entries) && matches(t.entries[i].prefix); i++ {
-			if e := &t.entries[i]; e.site == "" || site == "" || e.site == site.String() {
-				return e
-			}
-		}
-		return nil
+	applies := func(e *listEntry) bool {
+		return e.until.After(now) && (e.site == "" || site == "" || e.site == site.String())
 	}
 	for _, bits := range t.lengths {
 		if bits > p.Bits() {
 			continue
 		}
 		wider := netip.PrefixFrom(p.Addr(), bits).Masked()
-		if e := scan(wider, func(q netip.Prefix) bool { return q == wider }); e != nil {
-			return e
+		i, _ := slices.BinarySearchFunc(t.entries, wider, compareEntry)
+		for ; i < len(t.entries) && t.entries[i].prefix == wider; i++ {
+			if e := &t.entries[i]; applies(e) && (found == nil || e.until.After(found.until)) {
+				found = e
+			}
 		}
 	}
-	return scan(p, func(q netip.Prefix) bool { return !p.IsValid() || p.Overlaps(q) })
+	i, _ := slices.BinarySearchFunc(t.entries, p, compareEntry)
+	for ; found == nil && i < len(t.entries) && (!p.IsValid() || p.Overlaps(t.entries[i].prefix)); i++ {
+		if applies(&t.entries[i]) {
+			found = &t.entries[i]
+		}
+	}
+	return found
 }
 
 // listCache keeps the parsed versions that the last account needed, by the digest of their body.
@@ -113,6 +120,7 @@ type listCache struct {
 // issuedList is a block list with the versions that are wanted or in force somewhere.
 type issuedList struct {
 	rollout.BlockList
+	now    time.Time
 	texts  map[uint64]*listText
 	states map[identity.Site][]rollout.NodeState
 	sites  []identity.Site // that are to block it, or have reported on it; sorted
@@ -156,7 +164,7 @@ func (a *Account) ReadLists() error {
 
 func (a *Account) indexList(list rollout.BlockList) *issuedList {
 	l := &issuedList{
-		BlockList: list, texts: map[uint64]*listText{},
+		BlockList: list, now: a.now, texts: map[uint64]*listText{},
 		states: map[identity.Site][]rollout.NodeState{}, wanted: map[identity.Site]bool{},
 	}
 	here := a.service.cfg.Site
@@ -164,13 +172,8 @@ func (a *Account) indexList(list rollout.BlockList) *issuedList {
 	for _, part := range a.service.cfg.Orders.ListLiftedParts(inherited) {
 		l.lifted = map[identity.Site][]netip.Prefix{here: append(l.lifted[here], netrange.ParseUnmapped(part))}
 	}
-	until := list.Policy.Terms.Until
-	if !until.IsZero() && !until.After(a.now) {
-		l.States = nil // the kernels have ended it by themselves
-		return l
-	}
 	for _, site := range list.Sites {
-		if !list.Policy.Withdrawn && site.State != "ended" {
+		if !list.Policy.Withdrawn && site.State != "ended" && l.findEnd(list.Policy.Version, nil).After(a.now) {
 			l.wanted[identity.Site(site.Site)] = true
 			l.sites = append(l.sites, identity.Site(site.Site))
 		}
@@ -186,7 +189,35 @@ func (a *Account) indexList(list rollout.BlockList) *issuedList {
 
 // isWantedAt reports whether the newest version is to block some of p at a site.
 func (l *issuedList) isWantedAt(site identity.Site, p netip.Prefix) bool {
-	return l.wanted[site] && !l.isLiftedAt(site, p) && l.texts[l.Policy.Version].find(p, site) != nil
+	return l.wanted[site] && !l.isLiftedAt(site, p) && l.texts[l.Policy.Version].find(p, site, l.now) != nil
+}
+
+// findEnd returns when a version ends, or its entry if that is not nil. It is [policy.NoEnd] if neither has an end.
+func (l *issuedList) findEnd(version uint64, entry *listEntry) time.Time {
+	end := policy.NoEnd
+	if entry != nil {
+		end = entry.until
+	}
+	if i := slices.IndexFunc(l.Versions, func(v api.Policy) bool { return v.Version == version }); i >= 0 {
+		end = timeutil.Earlier(end, l.Versions[i].Terms.Until)
+	}
+	return end
+}
+
+// findWantedEnd returns until when the newest version is to block p at a site, or the whole list if p is invalid.
+func (l *issuedList) findWantedEnd(site identity.Site, p netip.Prefix) time.Time {
+	if !p.IsValid() {
+		return l.findEnd(l.Policy.Version, nil)
+	}
+	return l.findEnd(l.Policy.Version, l.texts[l.Policy.Version].find(p, site, l.now))
+}
+
+// zeroIfEndless returns an end as the API has it.
+func zeroIfEndless(end time.Time) time.Time {
+	if end.Equal(policy.NoEnd) {
+		return time.Time{}
+	}
+	return end
 }
 
 func (l *issuedList) isLiftedAt(site identity.Site, p netip.Prefix) bool {
@@ -208,7 +239,7 @@ func (a *Account) findListEffect(l *issuedList, code identity.Site, p netip.Pref
 	}
 	device := a.service.findBlockReport(code, siteReport).Device
 	for _, n := range l.states[code] {
-		place := l.describeNode(n, p, isWanted)
+		place := l.describeNode(n, p, isWanted, site.AbilityLevel.Lacks(ability.EndRows))
 		place.Target = e.Target
 		if device != "" && slices.ContainsFunc(site.Nodes, func(node api.TopologyNode) bool { return node.Name == n.Node && node.Leader }) {
 			// The leader serves the device. It has applied a list before the device has confirmed each entry.
@@ -220,7 +251,7 @@ func (a *Account) findListEffect(l *issuedList, code identity.Site, p netip.Pref
 		hasExceptions := len(a.service.findBlockReport(code, n.Node+exceptionsPage).Exceptions) > 0
 		place.Partial = place.Partial || place.State == blockstate.InForce && address.IsValid() && hasExceptions && n.State != "applied"
 		a.narrowPlace(code, &place, address)
-		if text := l.texts[n.InForce]; address.IsValid() && place.State != "" && text.find(p, code) != nil {
+		if text := l.texts[n.InForce]; address.IsValid() && place.State != "" && text.find(p, code, a.now) != nil {
 			if r := text.spared.Find(p); r != nil {
 				place.State, place.Detail = blockstate.Unused, describeSpared(r.What)
 			}
@@ -230,7 +261,11 @@ func (a *Account) findListEffect(l *issuedList, code identity.Site, p netip.Pref
 		}
 	}
 	e.Places = checkReports(site, e.Places)
-	e.State, e.Until = blockstate.Pending, l.Policy.Terms.Until
+	wantedEnd := l.findWantedEnd(code, p)
+	for i := 0; isWanted && i < len(e.Places); i++ {
+		checkEnd(&e.Places[i], wantedEnd, a.now)
+	}
+	e.State, e.Until = blockstate.Pending, zeroIfEndless(wantedEnd)
 	e.Conclude()
 	if isWanted {
 		a.addSilentNodes(&e, l.Policy.Created)
@@ -242,9 +277,21 @@ func (a *Account) findListEffect(l *issuedList, code identity.Site, p netip.Pref
 }
 
 // describeNode returns the state of a list at a node. It has no State if the node has yet to see the newest version.
-func (l *issuedList) describeNode(n rollout.NodeState, p netip.Prefix, isWanted bool) blockstate.Place {
-	place := blockstate.Place{Kind: blockstate.OnNode, Name: n.Node, Reach: blockstate.ReachNode, Until: l.Policy.Terms.Until}
-	holds := l.texts[n.InForce].find(p, identity.Site(n.Site)) != nil
+func (l *issuedList) describeNode(n rollout.NodeState, p netip.Prefix, isWanted, ignoresRowEnds bool) blockstate.Place {
+	place := blockstate.Place{Kind: blockstate.OnNode, Name: n.Node, Reach: blockstate.ReachNode}
+	rowsAt := l.now
+	if ignoresRowEnds {
+		rowsAt = time.Time{}
+	}
+	entry := l.texts[n.InForce].find(p, identity.Site(n.Site), rowsAt)
+	end := l.findEnd(n.InForce, nil)
+	if p.IsValid() && !ignoresRowEnds {
+		end = l.findEnd(n.InForce, entry)
+	}
+	holds := entry != nil && end.After(l.now) // the kernel ends it by itself
+	if holds {
+		place.Until = zeroIfEndless(end)
+	}
 	// An earlier version can answer for an address, but not for the whole list.
 	isOutdated := n.InForce != l.Policy.Version && isWanted && !p.IsValid()
 	switch {
@@ -290,7 +337,8 @@ func (a *Account) describeLists(p netip.Prefix, isInScope func(identity.Site) bo
 		if len(status.Effects) > 0 {
 			text := l.texts[l.Policy.Version]
 			status.Entries, status.Reason = len(text.entries), text.title
-			if entry := text.find(p, status.Effects[0].Site); p.IsValid() {
+			if entry := text.find(p, status.Effects[0].Site, a.now); p.IsValid() {
+				status.Until = zeroIfEndless(l.findEnd(l.Policy.Version, entry))
 				status.Entry, status.Line, status.Reason = netrange.Format(entry.prefix), entry.line, cmp.Or(entry.comment, text.title)
 			}
 		}

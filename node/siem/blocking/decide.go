@@ -55,6 +55,7 @@ type ChangeRequest struct {
 	Duration time.Duration     `json:"for_ns,omitempty" doc:"to extend: the time from now to the new end"`
 	Reason   string            `json:"reason,omitempty" maxLength:"500"`
 
+	Order       string `json:"order,omitempty" maxLength:"64" doc:"only the order with this id, of which target names a part"`
 	HasLeftTree bool `json:"left_tree,omitempty" doc:"to lift what was decided above, while the link to the parent is down"`
 }
 
@@ -71,6 +72,8 @@ type Preview struct {
 	Targets []string      `json:"targets" doc:"the addresses and networks that were understood"`
 	Until   time.Time     `json:"until"`
 	Sites   []SitePreview `json:"sites"`
+
+	Ends map[string]time.Time `json:"ends,omitempty" doc:"by target: the end that its row gives in place of until"`
 }
 
 // SitePreview says what one site would make of an order.
@@ -163,7 +166,7 @@ func (s *Service) Give(ctx context.Context, by blockstate.Person, r OrderRequest
 		return OrderResult{}, err
 	}
 	defer admission.Close()
-	drafts, read, err := admission.account.draftOrders(&r)
+	drafts, read, err := admission.account.draftOrders(&r, until)
 	if err != nil {
 		return OrderResult{}, err
 	}
@@ -177,8 +180,10 @@ func (s *Service) Give(ctx context.Context, by blockstate.Person, r OrderRequest
 		switch same := admission.account.findSame(draft); {
 		case same == nil:
 			added = append(added, draft)
-		case same.Until.Before(until):
-			shorter = append(shorter, same)
+		case same.Until.Before(draft.Until):
+			longer := *same
+			longer.Until = draft.Until
+			shorter = append(shorter, &longer)
 		default:
 			sufficient = append(sufficient, same)
 			notices = append(notices, fmt.Sprintf("order %s already lasts that long", same.ID))
@@ -196,7 +201,7 @@ func (s *Service) Give(ctx context.Context, by blockstate.Person, r OrderRequest
 	if err := explainFull(all); err != nil {
 		return OrderResult{}, api.Problemf(api.CodeRefused, "", "%v", err)
 	}
-	change := orders.Change{Verb: orders.Give, By: by, Until: until, Reason: strings.TrimSpace(r.Reason)}
+	change := orders.Change{Verb: orders.Give, By: by, Reason: strings.TrimSpace(r.Reason)}
 	added, err = s.commit(ctx, change, added)
 	if err != nil {
 		return OrderResult{}, err
@@ -218,10 +223,16 @@ func (ad *Admission) previewOrders(drafts []*orders.Order, until time.Time) (*Pr
 		return nil, err
 	}
 	a, s := ad.account, ad.account.service
-	preview := &Preview{Until: until, Sites: []SitePreview{}}
+	preview := &Preview{Until: until, Sites: []SitePreview{}, Ends: map[string]time.Time{}}
 	for _, o := range drafts {
-		if o.Site == drafts[0].Site && o.Subtree == drafts[0].Subtree {
-			preview.Targets = append(preview.Targets, o.Targets()...)
+		if o.Site != drafts[0].Site || o.Subtree != drafts[0].Subtree {
+			continue
+		}
+		for _, target := range o.Targets() {
+			preview.Targets = append(preview.Targets, target)
+			if !o.Until.Equal(until) {
+				preview.Ends[target] = o.Until
+			}
 		}
 	}
 	for _, code := range slices.Sorted(maps.Keys(fits)) {
@@ -300,7 +311,7 @@ func (a *Account) listScopes(r *OrderRequest) (scopes []orders.Order, err error)
 }
 
 // draftOrders returns the orders that a request asks for, and what became of its entries.
-func (a *Account) draftOrders(r *OrderRequest) (drafts []*orders.Order, read *entries, err error) {
+func (a *Account) draftOrders(r *OrderRequest, until time.Time) (drafts []*orders.Order, read *entries, err error) {
 	terms := orders.Terms{Action: r.Action, Confirmed: r.Confirm, Cause: r.Cause}
 	switch r.Action {
 	case blockstate.Block:
@@ -318,7 +329,7 @@ func (a *Account) draftOrders(r *OrderRequest) (drafts []*orders.Order, read *en
 	if err != nil {
 		return nil, nil, err
 	}
-	targets := []string{terms.Target}
+	targets := []timedTarget{{terms.Target, until}}
 	if r.Action == blockstate.Block {
 		for _, scope := range scopes {
 			protection, err := a.service.ReadProtection(scope.Site)
@@ -327,13 +338,16 @@ func (a *Account) draftOrders(r *OrderRequest) (drafts []*orders.Order, read *en
 			}
 			read.refuseProtected(&protection, r.Confirm)
 		}
-		if targets, err = read.listTargets(); err != nil {
+		if targets, err = read.listTargets(until); err != nil {
 			return nil, nil, err
 		}
 	}
 	for _, scope := range scopes {
-		for _, terms.Target = range targets {
-			drafts = append(drafts, &orders.Order{ID: orders.NewID(), Terms: terms, Site: scope.Site, Subtree: scope.Subtree, At: time.Now()})
+		for _, t := range targets {
+			terms.Target = t.target
+			drafts = append(drafts, &orders.Order{
+				ID: orders.NewID(), Terms: terms, Site: scope.Site, Subtree: scope.Subtree, At: time.Now(), Until: t.until,
+			})
 		}
 	}
 	if len(scopes) == 1 || len(r.Tiers) == 0 {

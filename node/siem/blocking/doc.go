@@ -17,6 +17,11 @@
 //
 // A Service is safe for concurrent use.
 //
+// # Confirmation
+//
+// A place reports each target with the end that it holds, and a node the last lift that it has carried out. The account
+// never takes either from the order.
+//
 // # Protected addresses and isolations
 //
 // A list that hits a site's range gets a line "# fengsui:spare NETWORK", so that the other sites spare it too.

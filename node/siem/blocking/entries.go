@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"net/netip"
 	"slices"
 	"strings"
@@ -12,7 +13,10 @@ import (
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/flat"
+	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/api"
+	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/noticefile"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/site/policy"
@@ -21,13 +25,15 @@ import (
 	"fengsui/node/site/policy/rulefile"
 )
 
-// maxRequestTargets limits the addresses and networks of one request. They become orders of [orders.MaxTargets] each.
+// maxRequestTargets limits the addresses and networks of one request. Those with one end become orders of
+// [orders.MaxTargets] each.
 const maxRequestTargets = 20_000
 
 // entry is an address, a network or a range in a request.
 type entry struct {
 	position string // "" if the request has only this one
 	prefixes []netip.Prefix
+	until    time.Time // zero unless its row has an end
 }
 
 // entries holds what a request for a block names.
@@ -63,7 +69,7 @@ func readEntries(r *OrderRequest) (*entries, error) {
 		if prefixes, err := blockfile.ParseEntry(text); err != nil {
 			e.refuse(position, err)
 		} else {
-			e.list = append(e.list, entry{position, prefixes})
+			e.list = append(e.list, entry{position: position, prefixes: prefixes})
 		}
 	}
 	for _, file := range r.Files {
@@ -136,14 +142,33 @@ func (e *entries) readFile(file api.PolicyFile, r *OrderRequest) error {
 		if result.Report == nil { // a converted file has other lines
 			position += ": " + listfile.Line(number)
 		}
-		switch prefix, site := policy.BlocklistEntry(line); {
+		prefix, site := policy.BlocklistEntry(line)
+		until, err := readRowEnd(line)
+		switch {
 		case site != "":
 			e.refuse(position, fmt.Errorf("%.64q names a site: give the sites of an order with --site", line))
-		case prefix.IsValid():
-			e.list = append(e.list, entry{position, []netip.Prefix{prefix}})
+		case !prefix.IsValid():
+		case err != nil:
+			e.refuse(position, fmt.Errorf("%.80q is not blocked: %w", netrange.Format(prefix), err))
+		default:
+			e.list = append(e.list, entry{position, []netip.Prefix{prefix}, until})
 		}
 	}
 	return nil
+}
+
+// readRowEnd returns the end of a line in a block list, or an error if no order can have it.
+func readRowEnd(line string) (time.Time, error) {
+	_, until, err := policy.CutRowEnd(line)
+	switch {
+	case err != nil || until.IsZero():
+		return until, err
+	case time.Until(until) > maxOrderDays*24*time.Hour:
+		return until, fmt.Errorf("its row lasts longer than the %d days of an order: issue a block list for it", maxOrderDays)
+	case !until.After(time.Now()):
+		return until, fmt.Errorf("the end %s has passed", beijing.Stamp(until))
+	}
+	return until, nil
 }
 
 // refuseProtected refuses the entries that a site must spare.
@@ -171,14 +196,28 @@ func (e *entries) nameConfirmed(protection *Protection, prefix netip.Prefix) {
 	}
 }
 
-// listTargets returns the [orders.Terms.Target] of each order that the entries make.
-func (e *entries) listTargets() (targets []string, err error) {
-	var prefixes []netip.Prefix
+// timedTarget is the [orders.Terms.Target] of an order, with its end.
+type timedTarget struct {
+	target string
+	until  time.Time
+}
+
+// listTargets returns the orders that the entries make, the earliest end first. until is the end of those without one.
+func (e *entries) listTargets(until time.Time) (targets []timedTarget, err error) {
+	ends := map[netip.Prefix]time.Time{}
 	for _, item := range e.list {
-		prefixes = append(prefixes, item.prefixes...)
+		for _, p := range item.prefixes {
+			ends[p] = timeutil.Later(ends[p], cmp.Or(item.until, until))
+		}
 	}
-	for part := range slices.Chunk(orders.SortPrefixes(prefixes), orders.MaxTargets) {
-		targets = append(targets, orders.JoinTargets(part))
+	byEnd := map[time.Time][]netip.Prefix{}
+	for p, end := range ends {
+		byEnd[end] = append(byEnd[end], p)
+	}
+	for _, end := range slices.SortedFunc(maps.Keys(byEnd), time.Time.Compare) {
+		for part := range slices.Chunk(orders.SortPrefixes(byEnd[end]), orders.MaxTargets) {
+			targets = append(targets, timedTarget{orders.JoinTargets(part), end})
+		}
 	}
 	if len(targets) == 0 {
 		return nil, cmp.Or(e.firstErr, badRequestf("name an address, a network or a range"))

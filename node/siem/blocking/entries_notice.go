@@ -37,7 +37,7 @@ func (e *entries) readNotice(name, text string) error {
 				e.refuse(position, err)
 			} else if len(prefixes) > 1 || !isListed[prefixes[0]] {
 				isListed[prefixes[0]] = isListed[prefixes[0]] || len(prefixes) == 1
-				e.list = append(e.list, entry{position, prefixes})
+				e.list = append(e.list, entry{position: position, prefixes: prefixes})
 			}
 			continue
 		case isAddress && c.Reason.IsDoubt():

@@ -163,16 +163,18 @@ func parseBlocklist(d Document, site string) *parsedList {
 			list.entries, list.invalid = nil, []SkippedEntry{tooLong}
 			break
 		}
+		end, err := d.readLineEnd(line)
+		if err != nil {
+			problem = err.Error()
+		}
 		if problem != "" {
 			list.invalid = append(list.invalid,
 				SkippedEntry{Line: lineNumber, Entry: fmt.Sprintf("%.64s", text), Reason: truncateReason(problem)})
 			continue
 		}
 		e := candidate{line: lineNumber}
-		e.Block = Block{Prefix: prefix, Until: d.Until}
-		// In a list that a user wrote, a comment means nothing.
+		e.Block = Block{Prefix: prefix, Until: timeutil.Earlier(end, d.Until)}
 		if d.mirrorsOrders() {
-			e.Until = timeutil.Earlier(lineExpiry(line), d.Until)
 			e.Confirmed = onlyAt != "" && !strings.Contains(comment, unconfirmedMark)
 			e.reference, _, _ = strings.Cut(strings.TrimSpace(comment), " ")
 		}

@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/internal/chinatime"
 	"fengsui/internal/netrange"
 	"fengsui/internal/timeutil"
 )
@@ -22,6 +23,37 @@ const untilPrefix = " until="
 // Until returns the text to append to the comment of a line in a triage block list. It makes nodes lift the block at
 // the time end.
 func Until(end time.Time) string { return untilPrefix + end.UTC().Format(time.RFC3339) }
+
+// rowEndPrefix takes the place of untilPrefix in a list that a user has issued, whose other comments mean nothing.
+// Release 0.7.0 ignores it.
+const rowEndPrefix = " fengsui:until="
+
+// NoEnd is the end of a row that says that it is to last for good.
+var NoEnd = time.Date(9999, 1, 1, 0, 0, 0, 0, time.UTC)
+
+// FormatRowEnd returns the text to append to the comment of a line in a user's block list, which ends the line then.
+func FormatRowEnd(end time.Time) string {
+	if end.Equal(NoEnd) {
+		return rowEndPrefix + "never"
+	}
+	return rowEndPrefix + end.In(chinatime.Zone()).Format(time.RFC3339)
+}
+
+// CutRowEnd returns a line without what [FormatRowEnd] has written, and that end. It is the zero time if there is none.
+func CutRowEnd(line string) (rest string, end time.Time, err error) {
+	rest, stamp, isFound := strings.CutLast(line, rowEndPrefix)
+	stamp = strings.TrimSpace(stamp)
+	switch {
+	case !isFound || !strings.Contains(rest, "#"):
+		return line, end, nil
+	case stamp == "never":
+		return rest, NoEnd, nil
+	}
+	if end, err = time.Parse(time.RFC3339, stamp); err != nil {
+		return rest, end, fmt.Errorf("the end %.40q is not a time like 2027-03-12T08:00:00+08:00", stamp)
+	}
+	return rest, end.UTC(), nil
+}
 
 // unconfirmedMark stands in the comment of an order that must spare the site's own networks.
 const unconfirmedMark = " unconfirmed"
@@ -47,18 +79,19 @@ func (l OrderLine) String() string {
 	return text + Until(l.Until)
 }
 
-// lineExpiry returns the time that [Until] wrote into a line, or zero.
-func lineExpiry(line []byte) time.Time {
+// readLineEnd returns the end of a line in the block list, or the zero time.
+func (k Key) readLineEnd(line []byte) (time.Time, error) {
+	if !k.mirrorsOrders() {
+		_, end, err := CutRowEnd(string(line))
+		if end.Equal(NoEnd) {
+			return time.Time{}, nil
+		}
+		return end, err
+	}
 	_, comment, _ := bytes.Cut(line, []byte("#"))
-	_, stamp, found := bytes.Cut(comment, []byte(untilPrefix))
-	if !found {
-		return time.Time{}
-	}
-	end, err := time.Parse(time.RFC3339, string(bytes.TrimSpace(stamp)))
-	if err != nil {
-		return time.Time{}
-	}
-	return end
+	_, stamp, _ := bytes.Cut(comment, []byte(untilPrefix))
+	end, _ := time.Parse(time.RFC3339, string(bytes.TrimSpace(stamp))) // without one, the line lasts until it is withdrawn
+	return end, nil
 }
 
 // window is a period during which the set of expired lines does not change. A zero bound is open.
@@ -70,10 +103,13 @@ func (w window) contains(now time.Time) bool {
 
 // dropExpired returns body with its expired lines blanked, so that the other lines keep their numbers. It also narrows
 // w to the period around now in which no further line expires.
-func (w *window) dropExpired(body []byte, now time.Time) []byte {
+func (w *window) dropExpired(key Key, body []byte, now time.Time) []byte {
+	if key.Kind != KindBlocklist || !key.mirrorsOrders() && !bytes.Contains(body, []byte(rowEndPrefix)) {
+		return body
+	}
 	kept := make([]byte, 0, len(body))
 	for line := range bytes.Lines(body) {
-		end := lineExpiry(line)
+		end, _ := key.readLineEnd(line) // the builder names such a line
 		switch {
 		case end.IsZero(): // no expiry: the line applies until it is withdrawn
 		// The window begins at the latest past expiry, and ends at the earliest future one.
@@ -109,8 +145,8 @@ func (a *Applier) openBody(ctx context.Context, d DocumentVersions, version uint
 	opened.text, err = decodeBody(body)
 	if err != nil {
 		opened.refusal = err.Error()
-	} else if d.mirrorsOrders() {
-		opened.text = opened.window.dropExpired(opened.text, a.Now())
+	} else {
+		opened.text = opened.window.dropExpired(d.Key, opened.text, a.Now())
 	}
 	return opened, nil
 }
@@ -122,10 +158,7 @@ func (k Key) mirrorsOrders() bool {
 
 // Unexpired returns the text of a document without the lines that have expired at now.
 func Unexpired(key Key, text []byte, now time.Time) []byte {
-	if !key.mirrorsOrders() {
-		return text
-	}
-	return new(window).dropExpired(text, now)
+	return new(window).dropExpired(key, text, now)
 }
 
 // NextExpiry returns the longest time that the caller may wait before calling ApplyKind again, so that lines of this

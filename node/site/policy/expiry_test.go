@@ -103,6 +103,27 @@ func TestBlocksCarryTheirEnds(t *testing.T) {
 	}
 }
 
+func TestEachRowOfAUsersListEndsAtItsOwnTime(t *testing.T) {
+	now := time.Date(2027, 3, 1, 8, 0, 0, 0, time.UTC)
+	end := now.Add(time.Hour)
+	list := head(KindBlocklist, "rows",
+		"192.0.2.1 # scanner"+FormatRowEnd(end)+"\n192.0.2.2 #"+FormatRowEnd(NoEnd)+"\n192.0.2.3 # fengsui:until=soon\n")
+	var got []Block
+	a := applierWith(func(list []Block) error {
+		got = list
+		return nil
+	})
+	a.Now = func() time.Time { return now }
+	want := []Block{{netip.MustParsePrefix("192.0.2.1/32"), end}, {Prefix: netip.MustParsePrefix("192.0.2.2/32")}}
+	for _, want := range [][]Block{want, want[1:]} {
+		if _, err := a.ApplyKind(t.Context(), KindBlocklist, []DocumentVersions{list}); err != nil || !slices.Equal(got, want) {
+			t.Fatalf("at %v the blocks are %v, %v, want %v", now, got, err, want)
+		}
+		wait, _ := a.NextExpiry(KindBlocklist)
+		now = now.Add(wait)
+	}
+}
+
 func TestNoVersionIsInForceWhileTheFirewallHasLostIt(t *testing.T) {
 	var failure error
 	a := applierWith(func([]Block) error { return failure })

@@ -1,6 +1,7 @@
 package blockingmod
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strings"
@@ -40,8 +41,15 @@ func FormatPreview(f *command.Flags, action blockstate.Action, result blocking.O
 	if action == blockstate.Isolate {
 		heading = "hosts to isolate until %s: %d\n"
 	}
-	b.WriteString(f.Sprintf(heading, command.FormatTime(preview.Until), len(preview.Targets)))
+	if len(preview.Ends) > 0 {
+		b.WriteString(f.Sprintf("addresses and networks to block: %d\n", len(preview.Targets)))
+	} else {
+		b.WriteString(f.Sprintf(heading, command.FormatTime(preview.Until), len(preview.Targets)))
+	}
 	for _, target := range preview.Targets[:min(len(preview.Targets), maxPreviewedTargets)] {
+		if len(preview.Ends) > 0 {
+			target = f.Sprintf("%s until %s", target, command.FormatTime(cmp.Or(preview.Ends[target], preview.Until)))
+		}
 		b.WriteString("  " + command.OneLine(target) + "\n")
 	}
 	if more := len(preview.Targets) - maxPreviewedTargets; more > 0 {

@@ -195,7 +195,7 @@ func NewID() string { return strings.ToLower(rand.Text()[:idLength]) }
 var ErrTooManyChanges = errors.New("the order has been extended too often: give a new one")
 
 // Commit stores one change to each of the orders in one step, and returns the changed orders. A new order needs its ID,
-// Terms, Site and Subtree.
+// Terms, Site and Subtree. A change without an end takes that of each order.
 func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*Order, error) {
 	change.By.Site = s.cfg.Site
 	change.At = time.Now().UTC()
@@ -205,7 +205,7 @@ func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*O
 			return nil, ErrTooManyChanges
 		}
 		changes[i] = pendingChange{o, change}
-		if change.Verb.isLift() {
+		if change.Verb.isLift() || change.Until.IsZero() {
 			changes[i].change.Until = o.Until
 		}
 	}

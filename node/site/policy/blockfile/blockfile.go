@@ -24,13 +24,13 @@ import (
 // rowsMax bounds the rows of a table, and the lines that need converting.
 const rowsMax = 200_000
 
-// Format returns the list format of block lists. Table rows that have expired at now are left out.
+// Format returns the list format of block lists. A table's row keeps its end, and is left out if that has passed.
 func Format(now func() time.Time) listfile.Format {
 	return listfile.Format{
 		Fields: fields(), RowsMax: rowsMax, Template: []string{"address", "remark"}, Canonical: isCanonical,
 		RefusesRowsAlone: true,
 		Convert: func(r *listfile.Reading) []byte {
-			l := &listBuilder{Reading: r, now: now(), seen: map[netip.Prefix]bool{}}
+			l := &listBuilder{Reading: r, now: now(), seen: map[netip.Prefix]time.Time{}}
 			for s := range r.Files {
 				l.convertFile(s)
 			}
@@ -59,7 +59,7 @@ type listBuilder struct {
 	*listfile.Reading
 	now  time.Time
 	body bytes.Buffer
-	seen map[netip.Prefix]bool
+	seen map[netip.Prefix]time.Time // with the latest end
 	full bool
 
 	hasPlainEntry bool // seen holds only the entries that were converted
@@ -181,7 +181,7 @@ func (l *listBuilder) convertLines(text []byte, isSheet bool) {
 			l.handleLineWithoutAddress(place, s)
 		default:
 			pairs.add(number, line, e)
-			l.addEntries(place, e, "")
+			l.addEntries(place, e, "", time.Time{})
 		}
 	}
 	if pairs.ambiguous() {
@@ -232,8 +232,8 @@ func (l *listBuilder) handleLineWithoutAddress(place, s string) {
 }
 
 // addEntries writes each new prefix of a line to the list, with the line's own remark followed by remark. place is the
-// line's location, for messages.
-func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
+// line's location, for messages. end may be zero.
+func (l *listBuilder) addEntries(place string, line parsedLine, remark string, end time.Time) {
 	if line.hasPort {
 		l.Note(place, "the port is left out: the address is blocked on all ports")
 	}
@@ -242,18 +242,22 @@ func (l *listBuilder) addEntries(place string, line parsedLine, remark string) {
 		l.Note(place, "an address in the remark %.40q is not blocked", lineRemark)
 	}
 	remark = listfile.Remark(lineRemark + " " + remark)
+	if !end.IsZero() {
+		remark = strings.TrimSpace(remark + policy.FormatRowEnd(end))
+	}
 	if remark != "" {
 		remark = " # " + remark
 	}
 	for _, p := range line.prefixes {
 		text := netrange.Format(p)
+		listedEnd, isListed := l.seen[p]
 		switch err := policy.CheckBlockable(text); {
 		case err != nil:
 			l.RefuseRow(place, "%v", err)
-		case l.seen[p]:
+		case isListed && listedEnd.IsZero() == end.IsZero() && !end.After(listedEnd):
 			l.Skip(place, "%s is listed already", text)
 		case l.admitEntry():
-			l.seen[p] = true
+			l.seen[p] = end
 			l.body.WriteString(text + remark + "\n")
 		}
 	}

@@ -104,6 +104,52 @@ func TestOrdinaryFiles(t *testing.T) {
 	}
 }
 
+func TestEachRowKeepsItsEnd(t *testing.T) {
+	for cell, want := range map[string]string{
+		"":                    "",
+		"2027/1/1":            "2027-01-02T00:00:00+08:00",
+		"2027年3月5日 18:30":     "2027-03-05T18:30:00+08:00",
+		"截至2027.12.31":        "2028-01-01T00:00:00+08:00",
+		"2026.12.31前":         "2027-01-01T00:00:00+08:00",
+		"46400":               "2027-01-14T00:00:00+08:00",
+		"30天":                 "2026-12-31T08:00:00+08:00",
+		"永久":                  "never",
+		"9999-12-31 23:59:59": "never",
+		"2026/1/1":            "skipped",
+		"已解封":                 "skipped",
+		"02.01.2027":          "refused",
+		"1900/1/1":            "refused",
+		"2027年":               "refused",
+		"15日":                 "refused",
+		"30":                  "refused",
+		"另行通知":                "refused",
+	} {
+		result, err := read("封禁IP,解封时间\n45.33.10.7,"+cell+"\n45.33.10.8,\n", nil)
+		if err != nil {
+			t.Fatalf("%q: %v", cell, err)
+		}
+		line, _, _ := strings.Cut(string(result.Body), "\n")
+		_, got, _ := strings.Cut(line, " # fengsui:until=")
+		if !strings.HasPrefix(line, "45.33.10.7") {
+			got = "skipped"
+		}
+		if refused := result.Report.Refused; len(refused) == 1 && got == "skipped" && strings.Contains(refused[0], "row 2") {
+			got = "refused"
+		}
+		if got != want {
+			t.Errorf("the end %q is read as %q, want %q", cell, got, want)
+		}
+	}
+}
+
+func TestADurationCountsFromTheRowsStartAndTheLaterEndWins(t *testing.T) {
+	got, err := read("封禁IP,封禁时间,封禁时长\n45.33.10.7,2026-11-30,3天\n45.33.10.7,2026-11-30,7天\n45.33.10.7,2026-11-30,5天\n", nil)
+	const want = "45.33.10.7 # fengsui:until=2026-12-03T00:00:00+08:00\n45.33.10.7 # fengsui:until=2026-12-07T00:00:00+08:00\n"
+	if err != nil || string(got.Body) != want {
+		t.Errorf("got %q, %v, want %q", got.Body, err, want)
+	}
+}
+
 func TestNothingIsGuessed(t *testing.T) {
 	for text, want := range map[string]string{
 		"攻击IP,研判结论\n45.33.10.7,确认误报\n":               `row 2: "45.33.10.7" has "确认误报"`,

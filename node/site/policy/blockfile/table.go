@@ -9,7 +9,6 @@ import (
 	"strings"
 	"time"
 
-	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/chinatime"
@@ -95,7 +94,16 @@ func fields() []table.Field {
 			},
 		},
 		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
-		{Name: "until", ZH: "解封时间", Aliases: []string{"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires"}},
+		{
+			Name: "until",
+			ZH:   "解封时间",
+			Aliases: []string{
+				"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires", "解除时间", "解除日期",
+				"计划解封时间", "预计解封时间", "封禁截止时间", "封禁截止日期", "封禁结束时间", "封禁至",
+			},
+		},
+		{Name: "duration", ZH: "封禁时长", Aliases: []string{"封禁期限", "封堵时长", "封堵期限", "有效期"}},
+		{Name: "since", ZH: "封禁时间", Aliases: []string{"封禁日期", "封堵时间", "封禁开始时间"}},
 		{Name: "remark", ZH: "备注", Example: "scanner", Aliases: []string{"说明", "note", "comment"}},
 		{Name: "reason", ZH: "封禁原因", Aliases: []string{"原因", "攻击类型", "攻击行为", "威胁类型"}},
 	}
@@ -126,7 +134,6 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		l.AddError("", "%v", err)
 		return
 	}
-	hasExpiry := false
 	unknownHeadings := l.unknownColumns(t)
 	for row := range rows {
 		place := row.Place()
@@ -139,6 +146,15 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		}
 		if reason := l.skipReason(row, field); reason != "" {
 			l.Skip(place, "%s", reason)
+			continue
+		}
+		end, err := l.readEnd(row)
+		if err != nil {
+			l.RefuseRow(place, "%.40q is left out, because its end is not understood: %v", listfile.Cell(row, field), err)
+			continue
+		}
+		if !end.IsZero() && !end.After(l.now) {
+			l.Skip(place, "it expired on %s", end.Add(-time.Second).In(chinatime.Zone()).Format(time.DateOnly))
 			continue
 		}
 		cell, _ := row.Cell(field)
@@ -157,13 +173,8 @@ func (l *listBuilder) convertTable(t *table.Table) {
 		case parsed.addressCount == 0:
 			l.handleLineWithoutAddress(place, listfile.Cell(row, field))
 		default:
-			l.addEntries(place, parsed, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"))
-			// Blank is true for an empty cell, and for a placeholder such as "-" or "n/a".
-			hasExpiry = hasExpiry || !listfile.Blank(listfile.Cell(row, "until"))
+			l.addEntries(place, parsed, listfile.Cell(row, "reason")+" "+listfile.Cell(row, "remark"), end)
 		}
-	}
-	if hasExpiry {
-		l.Note("", "entries do not expire by themselves: issue the list again, or with --until")
 	}
 }
 
@@ -299,18 +310,8 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)
-	}
-	until, err := document.ParseDate(listfile.Cell(row, "until"), chinatime.Zone())
-	// Skip a row whose block has expired. A date before 2000 is ignored, so the row is still blocked. A date without a
-	// time of day lasts to the end of that day.
-	if err == nil && until.Year() >= 2000 {
-		end := until.Time
-		if !until.HasClock {
-			end = end.AddDate(0, 0, 1)
-		}
-		if !end.After(l.now) {
-			return "it expired on " + until.Format(time.DateOnly)
-		}
+	case listfile.Cell(row, "until") == "已解封" || listfile.Cell(row, "until") == "已解除":
+		return fmt.Sprintf("its status is %.20q", listfile.Cell(row, "until"))
 	}
 	return ""
 }
