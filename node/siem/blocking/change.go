@@ -27,6 +27,7 @@ func (s *Service) mayChange(o *orders.Order) bool {
 // selected holds the active orders that a [ChangeRequest] means.
 type selected struct {
 	target string
+	id     string // of the one order that is meant, or ""
 	// prefixes holds the target if it is an address, a network or a range.
 	prefixes []netip.Prefix
 	orders   []*orders.Order
@@ -57,7 +58,11 @@ func (a *Account) selectOrders(r *ChangeRequest, membership Membership) (selecte
 	if found.target == "" {
 		return found, badRequestf("name an order, an address or a host")
 	}
-	for _, o := range a.index.All {
+	candidates := a.index.All
+	if r.Order != "" {
+		candidates, found.id, found.isLocal = a.index.FindByID(r.Order), r.Order, false
+	}
+	for _, o := range candidates {
 		isInScope := len(a.ListSites(o)) > 0 && (site == "" || o.AppliesAt(s.cfg.Tree, site))
 		if !o.IsActive(a.now) || cmp.Or(r.Action, o.Action) != o.Action || !isInScope || !a.isNamed(o, &found) {
 			continue
@@ -72,11 +77,11 @@ func (a *Account) selectOrders(r *ChangeRequest, membership Membership) (selecte
 		r.Target, r.Site = host.Target, host.Site
 		return a.selectOrders(r, membership)
 	}
-	if membership == Departed && cmp.Or(r.Action, blockstate.Block) == blockstate.Block {
+	if membership == Departed && r.Order == "" && cmp.Or(r.Action, blockstate.Block) == blockstate.Block {
 		found.inheritedLists = s.findInheritedLists(&found)
 	}
 	hasTarget := func(e blockstate.Effect) bool { return e.Target == found.target }
-	if !found.isLocal && slices.ContainsFunc(a.listUnordered(site), hasTarget) {
+	if !found.isLocal && r.Order == "" && slices.ContainsFunc(a.listUnordered(site), hasTarget) {
 		found.notices = append(found.notices, fmt.Sprintf("%s gave this order straight to a device or an agent: ask there", site))
 	}
 	for _, o := range found.orders {
@@ -89,7 +94,7 @@ func (a *Account) selectOrders(r *ChangeRequest, membership Membership) (selecte
 
 func (a *Account) addSelected(found *selected, o *orders.Order) {
 	site := found.scope.Site
-	switch notice := a.service.explainUnchanged(o, site, found.target); {
+	switch notice := a.service.explainUnchanged(o, site, cmp.Or(found.id, found.target)); {
 	case found.membership == Departed && a.service.isInherited(o) && (site == "" || a.sites[site] != nil):
 		found.inherited = append(found.inherited, o)
 	case notice != "":

@@ -145,6 +145,28 @@ func TestALiftOfOneTargetStaysListedUntilTheFirewallHasTakenIt(t *testing.T) {
 	}
 }
 
+func TestOneTargetOfOneOrderIsExtendedAndLifted(t *testing.T) {
+	n, _ := newBlockingSite(t, "n1")
+	n.cfg.Membership = func() Membership { return Connected }
+	given := n.give(t, "198.51.100.7,203.0.113.8,"+testAttacker, testAttacker)
+	request := ChangeRequest{Target: testAttacker, Order: given[0].ID}
+	if _, err := n.Lift(t.Context(), blockstate.Person{}, request); err != nil {
+		t.Fatal(err)
+	}
+	request.Target, request.Duration = "203.0.113.8", 48*time.Hour
+	if _, err := n.Extend(t.Context(), blockstate.Person{}, request); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, o := range n.ask(t, "").Orders {
+		got = append(got, fmt.Sprint(o.Addresses, time.Until(o.Until).Round(time.Hour)))
+	}
+	slices.Sort(got)
+	if want := []string{"[198.51.100.7] 1h0m0s", "[203.0.113.8] 48h0m0s", "[203.0.113.9] 1h0m0s"}; !slices.Equal(got, want) {
+		t.Errorf("got the orders %q, want %q", got, want)
+	}
+}
+
 func TestALiftIsNotConfirmedByANodeThatHasNeverReportedTheOrder(t *testing.T) {
 	n, _ := newBlockingSite(t, "n1")
 	n.tree.AbilityLevel = ability.Current

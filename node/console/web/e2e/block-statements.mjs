@@ -26,7 +26,7 @@ async function eventually(check) {
 }
 
 /** Returns the addresses that a machine cannot connect to. Only a timeout shows a block. */
-async function listStopped(machine, addresses) {
+export async function listStopped(machine, addresses) {
   const script = `Promise.all(process.argv.slice(1).map((host) => new Promise((done) =>
     net.connect({ host, port: 80, timeout: 2000 }).on('connect', () => done()).on('timeout', () => done(console.log(host)))))).then(() => process.exit())`
   return (await machine.run(process.execPath, '-e', script, ...addresses)).split('\n').filter(Boolean)
@@ -41,13 +41,14 @@ function comparePlaces(what, stoppers, effects, remains = []) {
   for (const machine of stoppers.filter((m) => m.isSilent)) assert.ok(doubted.includes(nameNode(machine)), `${what}: ${nameNode(machine)} is not named`)
 }
 
-/** Derives the state from the kernels alone. It returns nothing if no site confirms the address wholly. */
+/** Derives the state from the kernels alone. It returns nothing if no site is to stop the address. */
 function countKernels({ sites }, machines, stoppers) {
   const holds = (m) => stoppers.includes(m) && !m.isSilent
   const listNodes = (site) => machines.filter((m) => m.code === site)
   const parts = sites.length > 1 ? sites.map((site) => listNodes(site).every(holds)) : listNodes(sites[0]).map(holds)
   const n = parts.filter(Boolean).length
   if (n) return formatChinese({ state: n === parts.length ? 'in_force' : 'partial', in_force: n, wanted: parts.length })
+  if (sites.length) return stoppers.length ? chinese.unconfirmed : chinese.pending
 }
 
 async function compareRoutes({ page }, subject, machines, stoppers) {
@@ -79,7 +80,7 @@ async function compareRoutes({ page }, subject, machines, stoppers) {
     comparePlaces(`${what} by address`, stoppers, answer.address.effects, remains)
   }
   if (says) assert.ok(active[0].reason || active[0].group, `${what}: no reason`)
-  if (says) assert.ok(answer.address.not_stopped.length, `${what}: nothing is said to pass`)
+  if (says && stoppers.some((m) => !m.isSilent)) assert.ok(answer.address.not_stopped.length, `${what}: nothing is said to pass`)
   return active[0]?.outcome
 }
 

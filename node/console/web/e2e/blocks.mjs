@@ -6,7 +6,7 @@ import assert from 'node:assert/strict'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { expectAgreement } from './block-statements.mjs'
+import { expectAgreement, listStopped } from './block-statements.mjs'
 import { call, open, until } from './browser.mjs'
 import { attack, onEmptyInstall, server } from './empty-install.mjs'
 import { connect, controller, downloadServer, listPhishingEvents, portal, writeLogs } from './intrusion.mjs'
@@ -30,6 +30,9 @@ const cityHost = { address: '10.9.1.7', action: 'isolate', sites: [] }
 const subjects = [byOrder, byNetwork, onAlert, byList, whileCutOff, byIntrusion, phishedPC, cityHost]
 const everywhere = [byOrder, byNetwork, byList, byIntrusion]
 const inCity = [onAlert, cityHost]
+// These are for one county, and meet a second event while it is offline.
+const [extended, liftedAlone, kept, listedRow] = ['198.51.100.11', '198.51.100.21', '198.51.100.22', '198.51.100.31'].map((address) => block(address))
+const rows = [extended, liftedAlone, kept, listedRow]
 
 function expectState(list, says, sites) {
   for (const subject of list) Object.assign(subject, { says, sites: says ? (sites ?? subject.sites) : [] })
@@ -39,7 +42,7 @@ async function startTree(stage) {
   const tree = await createTree(stage)
   await stage.inServerNetwork('ip', 'route', 'add', 'default', 'dev', 'tree')
   await stage.cli('enforce', 'method', 'machine', '--yes')
-  const outside = await tree.addMachine(...subjects.map((s) => s.address), downloadServer, portal)
+  const outside = await tree.addMachine(...[...subjects, ...rows].map((s) => s.address), downloadServer, portal)
   await outside.serve('ok')
   const first = await tree.addSite(stage, city, '广州市')
   const cityNodes = [first, await tree.addNode(first, 'n2'), await tree.addNode(first, 'n3')]
@@ -59,7 +62,7 @@ async function startTree(stage) {
     await county.cli('input', 'add', 'file', 'name=sysmon', `paths=${join(county.folder, 'sysmon.jsonl')}`)
   }
   const top = { code: province, node: 'n1', run: stage.inServerNetwork }
-  return { outside, cityNodes, counties, machines: [top, ...cityNodes, ...counties] }
+  return { outside, cityNodes, counties, restoreSite: tree.restoreSite, machines: [top, ...cityNodes, ...counties] }
 }
 
 /** Lets the attackers attack the city, and two counties meet one controller. It returns the intrusion. */
@@ -127,6 +130,106 @@ async function takePictures(stage) {
   }
 }
 
+/** Blocks two tables at a county, in each of which a row ends at `end`. */
+async function blockRows({ cli, folder }, end) {
+  const inBeijing = end.toLocaleString('sv', { timeZone: 'Asia/Shanghai' })
+  const writeTable = (name, ...lines) => writeFileSync(join(folder, name), ['封禁IP,解封时间,备注', ...lines].join('\n'))
+  writeTable('order.csv', `${extended.address},${inBeijing},`, `${liftedAlone.address},1天,`, `${kept.address},1天,`, '198.51.100.12,02.01.2030,')
+  await assert.rejects(cli('block', '--file', 'order.csv', '--site', offline, '--reason', '通报 2027-5', '--yes'), /198\.51\.100\.12/)
+  writeTable('list.csv', `${listedRow.address},${inBeijing},扫描`, '198.51.100.32,永久,')
+  await cli('policy', 'issue', 'blocklist', 'rows', 'list.csv', '--site', offline, '--yes')
+}
+
+/** Extends or lifts one address on its page. */
+async function changeInConsole(stage, { address }, verb) {
+  await open(stage.page, `/assets?ip=${address}`)
+  await stage.press('.side .order-summary', `${verb}…`)
+  await stage.sees('dialog h2', `${verb}对 ${address} 的封禁`)
+  await checkBothWidths(stage, `blocks-dialog-${address}`)
+  await stage.press('dialog', `${verb}封禁`)
+  await stage.page.waitForSelector('dialog', { state: 'detached' })
+}
+
+async function expectOverview(stage, name, printed, shown) {
+  const text = await stage.cli('enforce', 'list', '--lang', 'en')
+  for (const pattern of printed) assert.match(text, pattern)
+  await open(stage.page, '/incidents/linkage')
+  for (const words of shown) await stage.sees('.standing-orders', words)
+  await checkBothWidths(stage, name)
+}
+
+/** Changes orders while their county is offline, and then restores it from an older backup. It returns the new machine. */
+async function testSecondEvents(stage, tree, county) {
+  const { page, cli, sees } = stage
+  const check = (what, change, afterwards) =>
+    stage.step(what, async () => {
+      await change()
+      await expectAgreement(stage, tree.machines, rows)
+      await afterwards?.()
+    })
+  const end = new Date(Date.now() + 240_000)
+  const backups = join(county.folder, 'backups')
+  await check('each row of two tables is blocked until its own end', async () => {
+    await blockRows(stage, end)
+    await county.cli('node', 'backup', '--to', backups)
+    expectState(rows, inForce, [offline])
+  })
+
+  const remains = new RegExp(`${offline}  ${liftedAlone.address}  has not reported the end yet \\(n1\\)`)
+  const changeWhileOffline = async () => {
+    await setSilenced(county, true)
+    await changeInConsole(stage, extended, '延长')
+    await changeInConsole(stage, liftedAlone, '解除')
+    expectState(rows, '未确认')
+    expectState([liftedAlone])
+  }
+  await check('an extension and the lift of one address do not reach the county', changeWhileOffline, () =>
+    expectOverview(stage, 'blocks-unconfirmed', [/node n1  not confirmed  it holds until/, remains], ['只生效至', `黄埔区尚未确认解除 ${liftedAlone.address}`]),
+  )
+
+  const awaitEnd = async () => {
+    await pause(end - Date.now())
+    expectState([extended], '下发中')
+    expectState([listedRow])
+  }
+  await check('the old end passes, and the county no longer counts as blocking', awaitEnd, () =>
+    expectOverview(stage, 'blocks-run-out', [/node n1  under way  it held until/, remains], ['到期，尚未确认更晚的到期时间']),
+  )
+
+  const restored = await tree.restoreSite(county, backups, 'n2')
+  await check('the county is restored from before both changes, and catches up', async () => {
+    await county.setConnected(false)
+    await setSilenced(restored, true)
+    restored.runNode()
+    await until('the restored county blocks by its backup', async () => (await listStopped(restored, [liftedAlone.address])).length)
+    assert.match(await cli('enforce', 'list', '--lang', 'en'), remains)
+    await setSilenced(restored, false)
+    tree.machines = tree.machines.map((machine) => (machine === county ? restored : machine))
+    expectState([extended, kept], inForce)
+  })
+
+  await stage.step("a lift names the county's own list, which an indicator's panel shows too", async () => {
+    assert.doesNotMatch(await cli('enforce', 'list', '--lang', 'en'), /has not/)
+    await cli('intel', 'add', kept.address)
+    await open(page, `/intel?key=ip:${kept.address}`)
+    await sees('.side .order-summary', `封禁 ${kept.address}`)
+    await checkBothWidths(stage, 'blocks-indicator')
+    writeFileSync(join(restored.folder, 'own.txt'), '198.51.100.16/29\n')
+    await restored.cli('policy', 'issue', 'blocklist', 'own', 'own.txt', '--yes')
+    await until('the list is in force', async () => (await listStopped(restored, [liftedAlone.address])).length)
+    const stays = new RegExp(`${offline}  ${kept.address} stays blocked by the block list own of ${offline}`)
+    assert.match(await cli('enforce', 'lift', kept.address, '--yes', '--lang', 'en'), stays)
+    assert.match(await cli('enforce', 'list', kept.address, '--lang', 'en'), stays)
+    assert.deepEqual(await listStopped(restored, [kept.address]), [kept.address])
+    await sees('.side .still-listed', `黄埔区仍按黄埔区的封禁名单 own 封禁 ${kept.address}`)
+    await checkBothWidths(stage, 'blocks-still-listed')
+    await restored.cli('policy', 'withdraw', 'blocklist', 'own', '--yes')
+    await cli('policy', 'withdraw', 'blocklist', 'rows', '--yes')
+    await cli('enforce', 'lift', extended.address, '--yes')
+  })
+  return restored
+}
+
 async function testBlocks(stage) {
   const { page, step, cli } = stage
   let tree, intrusion
@@ -146,7 +249,7 @@ async function testBlocks(stage) {
     intrusion = await stageAttacks(stage, tree)
     await setSilenced(tree.counties[2], true)
   })
-  const absent = tree.counties[2]
+  let absent = tree.counties[2]
 
   await check('an order, an alert, a list, an intrusion and two isolations', async () => {
     await blockInEveryWay(stage, intrusion)
@@ -159,6 +262,8 @@ async function testBlocks(stage) {
     await setSilenced(absent, false)
     expectState(everywhere, inPart(4, 5))
   })
+
+  absent = await testSecondEvents(stage, tree, absent)
 
   let lostLeader
   await check("the city's leader is cut off, and the county is offline again", async () => {

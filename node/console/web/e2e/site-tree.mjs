@@ -96,7 +96,7 @@ export async function createTree({ program, folder, inServerNetwork }) {
     writeFileSync(join(machine.folder, 'invitation'), await parent.cli('site', 'invite', code, '--name', name, '--approve'))
     const said = await machine.cli('setup', '--invite', 'invitation', '--no-service', '--node', 'n1', '--listen', `${machine.address}:7946`)
     await machine.cli('enforce', 'method', 'machine', '--yes')
-    return { ...machine, code, name, node: 'n1', link: /https:\S+/.exec(said)?.[0] }
+    return { ...machine, code, name, node: 'n1', link: /https:\S+/.exec(said)?.[0], recoveryKey: /恢复密钥：(\S+)/.exec(said)?.[1] }
   }
 
   const addSite = async (parent, code, name, ...addresses) => setUpSite(await addMachine(...addresses), parent, code, name)
@@ -110,5 +110,13 @@ export async function createTree({ program, folder, inServerNetwork }) {
     return { ...machine, code: site.code, name: site.name, node }
   }
 
-  return { addMachine, addMachineBehindNAT, setUpSite, addSite, addNode }
+  /** Restores a site from its backups on a new machine, whose node is not yet running. */
+  async function restoreSite(site, backups, node) {
+    const machine = await addMachine()
+    writeFileSync(join(machine.folder, 'key'), site.recoveryKey)
+    await machine.cli('node', 'restore', '--from', backups, '--key', 'key', '--node', node, '--listen', `${machine.address}:7946`, '--yes')
+    return { ...machine, code: site.code, name: site.name, node }
+  }
+
+  return { addMachine, addMachineBehindNAT, setUpSite, addSite, addNode, restoreSite }
 }

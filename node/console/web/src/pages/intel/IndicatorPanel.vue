@@ -202,12 +202,7 @@ async function withdraw() {
       </div>
     </ContentSection>
     <SightingTimeline :indicator="indicator" />
-    <BlockStatus
-      v-for="block in indicator.blocks?.slice(0, 3)"
-      :key="Object.values(block).join()"
-      :block
-      :seen="indicator.sightings"
-    />
+    <BlockStatus v-if="/^(ip|cidr)/.test(indicator.kind)" :value :seen="indicator.sightings" />
     <ContentSection
       v-if="groups?.length"
       :title="t('intel.alerts')"

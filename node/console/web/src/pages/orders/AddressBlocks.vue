@@ -1,14 +1,13 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import LiftRemains from './LiftRemains.vue'
 import ListSummary from './ListSummary.vue'
 import { formatOrderKey } from './order'
 import OrderSummary from './OrderSummary.vue'
 import OutcomeLabel from './OutcomeLabel.vue'
 import SiteEffects from './SiteEffects.vue'
 import type { Schemas } from '../../api/client'
-import { nameOf } from '../../tree'
-import { formatNames } from '../../words/format'
 import { translateServerText } from '../../words/server-text'
 
 /** Whether one address is blocked: by which orders and lists, at which sites, and what still passes. */
@@ -22,10 +21,14 @@ const effects = computed(() => blocks.address?.effects ?? [])
 <template>
   <div class="address-blocks">
     <b v-if="blocks.address?.outcome"><OutcomeLabel action="block" :outcome="blocks.address.outcome" /></b>
-    <p v-if="blocks.address?.lifting" class="warn">
-      {{ t('orders.end_unconfirmed', { sites: formatNames(blocks.address.lifting.map((e) => nameOf(e.site))) }) }}
-    </p>
-    <OrderSummary v-for="order in blocks.orders" :key="formatOrderKey(order)" :order @changed="$emit('changed')" />
+    <LiftRemains :remains="blocks.address?.lifting" :listed="blocks.address?.still_listed" />
+    <OrderSummary
+      v-for="order in blocks.orders"
+      :key="formatOrderKey(order)"
+      :order
+      :address="blocks.address?.address"
+      @changed="$emit('changed')"
+    />
     <ListSummary v-for="list in blocks.lists" :key="`${list.issuer} ${list.name}`" :list />
     <details v-if="effects.length" :open="effects.length <= maxSitesUnfolded">
       <summary>{{ t('orders.by_site') }}</summary>

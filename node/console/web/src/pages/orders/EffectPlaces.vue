@@ -21,7 +21,7 @@ function formatPlaceState({ state, until, partial }: Schemas['BlockingPlace']) {
   <div v-for="(place, i) in places" :key="i" class="place">
     <p class="spread">
       <span>{{ t(`orders.place.kind.${place.kind}`, { name: place.name }) }}</span>
-      <span :class="placeTones[place.state]">
+      <span :class="place.ends_early ? 'warn' : placeTones[place.state]">
         {{ formatPlaceState(place) }}
       </span>
     </p>

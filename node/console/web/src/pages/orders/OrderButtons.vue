@@ -2,13 +2,13 @@
 import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ChangeOrderDialog from './ChangeOrderDialog.vue'
-import { isActive, selectOrder, type Order } from './order'
+import { isActive, listParts, selectOrder, type Order } from './order'
 import { formatScope, formatTarget } from './wording'
 import { hasRight } from '../../session'
 import { nameOf } from '../../tree'
 
-/** Offers to extend and to lift an order, or names the site that can. */
-defineProps<{ order: Order }>()
+/** Offers to extend and to lift an order, or names the site that can. With `address`, that part of it is preselected. */
+defineProps<{ order: Order; address?: string }>()
 defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 const verb = ref<'extend' | 'lift'>()
@@ -29,6 +29,8 @@ const verb = ref<'extend' | 'lift'>()
       :target="formatTarget(order)"
       :scope="formatScope(order)"
       :until="order.until"
+      :parts="listParts(order, address)"
+      :address
       @changed="$emit('changed')"
       @close="verb = undefined"
     />

@@ -9,7 +9,6 @@ import OrderState from './OrderState.vue'
 import SiteEffects from './SiteEffects.vue'
 import { formatOrder, formatScope, formatTarget } from './wording'
 import { client, unwrap } from '../../api/client'
-import { joinParts } from '../../cases'
 import { useLoad } from '../../load'
 import CloseButton from '../../parts/CloseButton.vue'
 import ContentSection from '../../parts/ContentSection.vue'
@@ -74,9 +73,6 @@ function refresh() {
         {{ t('orders.lift.at_site') }}…
       </button>
     </SiteEffects>
-    <p v-if="order.lifting" class="warn">
-      {{ t('orders.end_unconfirmed', { sites: joinParts(...order.lifting.map((site) => placeOf(site))) }) }}
-    </p>
     <ChangeOrderDialog
       v-if="siteToLift"
       verb="lift"

@@ -8,8 +8,8 @@ import { joinParts } from '../../cases'
 import { formatDateTime } from '../../words/time'
 import { formatPerson } from '../alerts/group'
 
-/** One order in the side column of an attacker or an incident. */
-defineProps<{ order: Order }>()
+/** One order in the side column of an incident, or of the `address` that its buttons then mean. */
+defineProps<{ order: Order; address?: string }>()
 defineEmits<{ changed: [] }>()
 const { t } = useI18n()
 </script>
@@ -24,7 +24,7 @@ const { t } = useI18n()
     </p>
     <p v-if="order.reason" class="note" translate="no">{{ order.reason }}</p>
     <OrderState :order />
-    <OrderButtons :order @changed="$emit('changed')" />
+    <OrderButtons :order :address @changed="$emit('changed')" />
   </div>
 </template>
 

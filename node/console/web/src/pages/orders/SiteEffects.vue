@@ -19,7 +19,8 @@ const states = Object.keys(outcomeTones)
 const sorted = computed(() =>
   effects.toSorted((a, b) => states.indexOf(a.outcome.state) - states.indexOf(b.outcome.state)),
 )
-const listPlaces = ({ places }: Effect) => places.filter((p) => !brief || p.state !== 'in_force' || p.partial)
+const listPlaces = ({ places }: Effect) =>
+  places.filter((p) => !brief || p.state !== 'in_force' || p.partial || p.ends_early)
 </script>
 
 <template>

@@ -16,7 +16,9 @@ export function useAddressBlocks(address: () => string | undefined, scope: () =>
   watch([address, scope], () => (data.value = undefined))
   const blocks = computed(() => {
     const answer = data.value
-    return answer?.total || answer?.lists || answer?.address?.lifting ? answer : undefined
+    return answer?.total || answer?.lists || answer?.address?.lifting || answer?.address?.still_listed
+      ? answer
+      : undefined
   })
   return { blocks, error, reload }
 }

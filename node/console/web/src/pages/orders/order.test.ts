@@ -1,5 +1,13 @@
 import { expect, test } from 'vitest'
-import { findIsolationTarget, formatOrderKey, parseOrderKey, selectIsolations, splitTargets, type Order } from './order'
+import {
+  findIsolationTarget,
+  formatOrderKey,
+  listParts,
+  parseOrderKey,
+  selectIsolations,
+  splitTargets,
+  type Order,
+} from './order'
 import type { Schemas } from '../../api/client'
 
 const host = { site: '440106', address: '10.0.0.7', host_name: 'pc07' }
@@ -38,6 +46,13 @@ test("an order without an ID is found by its site and target, and a device's ord
   const key = formatOrderKey({ id: '', action: 'block', site: '440106', target: '2001:db8::1' } as Order)
   expect(parseOrderKey(key)).toEqual({ action: 'block', site: '440106!', target: '2001:db8::1', ended: false })
   expect(parseOrderKey('18c2f3a9')).toBeUndefined()
+})
+
+test('a block offers its parts, and the address of the page even if that lies in a network', () => {
+  const block = (...addresses: string[]) => ({ id: 'a1', action: 'block', addresses }) as Order
+  expect(listParts(block('192.0.2.1'), '192.0.2.1')).toEqual([])
+  expect(listParts(block('192.0.2.1', '192.0.2.2'))).toEqual(['192.0.2.1', '192.0.2.2'])
+  expect(listParts(block('192.0.2.0/24'), '192.0.2.1')).toEqual(['192.0.2.1', '192.0.2.0/24'])
 })
 
 test('typed targets are split at any separator, and a range stays whole', () => {

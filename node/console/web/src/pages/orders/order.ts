@@ -4,7 +4,7 @@ import { siteOnly } from '../../scope'
 /** A block, an isolation or a suppression, with what it achieves at each site. */
 export type Order = Schemas['StandingOrder']
 /** Selects the orders that one request extends or lifts. */
-export type OrderSelector = Pick<Schemas['OrderChangeRequest'], 'target' | 'site' | 'action'>
+export type OrderSelector = Pick<Schemas['OrderChangeRequest'], 'target' | 'site' | 'action' | 'order'>
 /** What a page already knows about an order that the user is about to give. */
 export interface OrderProposal extends Pick<Schemas['StandingOrderRequest'], 'action' | 'sites' | 'reason'> {
   target: string
@@ -45,6 +45,12 @@ export const isBeingLifted = (order: Order) => order.state === 'lifted' && order
 /** An order that went straight to a device or an agent has no ID, and is selected by its target. */
 export const selectOrder = ({ id, target, site, action }: Order): OrderSelector =>
   id ? { target: id } : { target, site, action }
+
+/** Returns the parts of a block that can be lifted or extended alone, with an address inside one of its networks first. */
+export function listParts({ id, action, addresses }: Order, address?: string): string[] {
+  const parts = address && !addresses.includes(address) ? [address, ...addresses] : addresses
+  return id && action === 'block' && parts.length > 1 ? parts : []
+}
 
 /** Returns the text that identifies an order in a URL. */
 export const formatOrderKey = ({ id, target, site, action }: Order) => `${action}/${id ? '' : site}/${id || target}`

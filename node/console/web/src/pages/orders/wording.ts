@@ -12,12 +12,14 @@ const { t } = i18n.global
 const maxNoticesInToast = 2
 const maxTargetsNamed = 3
 
-/** Names an order's address or host, or the alerts that it silences. */
-export function formatTarget({ target, alerts, except }: Order): string {
-  const targets = target.split(',')
-  if (targets.length > maxTargetsNamed)
-    return t('orders.more_targets', { first: targets.slice(0, maxTargetsNamed).join(', '), n: targets.length })
-  if (!alerts) return targets.join(', ')
+export function formatTargets(targets: string[]): string {
+  const first = targets.slice(0, maxTargetsNamed).join(', ')
+  return targets.length > maxTargetsNamed ? t('orders.more_targets', { first, n: targets.length }) : first
+}
+
+/** Names an order's host, the addresses that have not been lifted alone, or the alerts that it silences. */
+export function formatTarget({ action, addresses, target, alerts, except }: Order): string {
+  if (!alerts) return formatTargets(action === 'block' && addresses.length ? addresses : target.split(','))
   const ends = (alerts.source || alerts.destination) && `${alerts.source || '*'} → ${alerts.destination || '*'}`
   return joinParts(alerts.rule, alerts.indicator, alerts.entity, ends, formatConditions(except))
 }
@@ -65,7 +67,9 @@ export function formatTally(tally: Order['sites']): string {
 
 /** Returns the reason for an effect's state: that of a place in this state, or else the summary. */
 export function explainEffect({ state, places, summary }: Schemas['BlockingEffect']): string {
-  const place = places.find((p) => p.state === state && (state !== 'in_force' || p.partial) && p.detail)
+  const place =
+    places.find((p) => p.ends_early && state !== 'failed') ??
+    places.find((p) => p.state === state && (state !== 'in_force' || p.partial) && p.detail)
   const reason = translateServerText(place?.detail ?? summary)
   return place && places.length > 1
     ? joinParts(t(`orders.place.kind.${place.kind}`, { name: place.name }), reason)

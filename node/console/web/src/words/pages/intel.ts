@@ -166,12 +166,8 @@ export default {
     not_searchable: ['这一种不回查已存的记录。', 'Stored events are not searched for this type of indicator.'],
     block: {
       title: ['封禁', 'Block'],
-      note: ['名单 {list} v{version}，{network}', 'list {list} v{version}, {network}'],
-      view_list: ['查看名单', 'View list'],
-      issued: ['名单签发', 'List issued'],
-      applied: ['{n} / {of} 个站点生效', 'active at {n} of {of} sites'],
-      not_applied: ['未生效', 'Not active at'],
-      since: ['签发以后', 'Since then'],
+      issued: ['下令封禁', 'Block ordered'],
+      since: ['封禁以后', 'Since then'],
       still_seen: [
         '{sites}仍见到它。探针在封禁点外侧时，拦下的尝试照样算。',
         'Still seen in {sites}. A probe outside the firewall also counts blocked attempts.',

@@ -20,6 +20,12 @@ export default {
     ends: ['{time} 到期', 'Ends {time}'],
     ended: ['{time} 结束', 'Ended {time}'],
     end_unconfirmed: ['{sites}尚未确认解除', 'Its end is not yet confirmed by {sites}'],
+    lift_unconfirmed: ['{sites}尚未确认解除 {target}', 'The lift of {target} is not yet confirmed by {sites}'],
+    still_listed: [
+      '{site}仍按{issuer}的封禁名单 {name} 封禁 {target}',
+      '{site} still blocks {target} by the block list {name} of {issuer}',
+    ],
+    ends_early: ['{site}：{why}', '{site}: {why}'],
     ask_owner: ['如需延长或解除，请联系{site}', 'Ask {site} to extend or lift it'],
     more_notices: ['另有 {n} 条提示，详见“联动处置”', '{n} more: see Response'],
     blocked: ['已封禁', 'Blocked'],
@@ -122,6 +128,8 @@ export default {
         '203.0.113.9, 198.51.100.0/24, 192.0.2.200-205',
       ],
       end: ['或指定到期时间（北京时间）', 'Or an end, in Beijing time'],
+      part: ['地址', 'Addresses'],
+      whole: ['整条指令：{target}', 'The whole order: {target}'],
       scope: ['执行站点', 'Sites'],
       duration: ['时长', 'Duration'],
       from_now: ['时长（从现在起算）', 'Duration, from now'],
@@ -161,7 +169,7 @@ export default {
       confirm: ['解除{order}', 'Lift the {order}'],
       done: ['已下令解除对 {target} 的{order}', 'Ordered the end of the {order} of {target}'],
       effect: {
-        block: ['本指令将不再拦截该地址。', 'This order will no longer stop the address.'],
+        block: ['本指令将不再拦截 {target}。', 'This order will no longer stop {target}.'],
         isolate: [
           '主机将恢复联网，请先确认威胁已清除。',
           'The host will be back on the network. Make sure that it is clean.',
@@ -169,6 +177,7 @@ export default {
         suppress: ['同类行为将重新产生告警。', 'Such activity will raise alerts again.'],
       },
     },
+    rest_unchanged: ['本指令中的其余地址不受影响。', 'The other addresses of the order stay as they are.'],
     release: {
       button: ['解除隔离', 'Lift the isolation'],
       offer: ['同时解除对 {name} 的隔离', 'Also lift the isolation of {name}'],
