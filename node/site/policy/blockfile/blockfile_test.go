@@ -142,6 +142,20 @@ func TestEachRowKeepsItsEnd(t *testing.T) {
 	}
 }
 
+func TestAnEndIsNotPassedOverForItsHeading(t *testing.T) {
+	for table, want := range map[string]string{
+		"封禁IP,封禁截止\n45.33.10.7,2027-03-05\n":              "45.33.10.7 # fengsui:until=2027-03-06T00:00:00+08:00\n",
+		"封禁IP,封禁时长（天）\n45.33.10.7,30\n":                   "45.33.10.7 # fengsui:until=2026-12-31T08:00:00+08:00\n",
+		"封禁IP,整改期限,解封人\n45.33.10.7,2027-03-05,张三\n":       "45.33.10.7\n",
+		"封禁IP,拟解禁日\n45.33.10.7,2027-03-05\n45.33.10.8,\n": "45.33.10.8\n",
+	} {
+		got, err := read(table, nil)
+		if err != nil || string(got.Body) != want || len(got.Report.Refused) != strings.Count(table, "\n")-2 {
+			t.Errorf("%q gives %q, %v, want %q and the other row named", table, got.Body, err, want)
+		}
+	}
+}
+
 func TestADurationCountsFromTheRowsStartAndTheLaterEndWins(t *testing.T) {
 	got, err := read("封禁IP,封禁时间,封禁时长\n45.33.10.7,2026-11-30,3天\n45.33.10.7,2026-11-30,7天\n45.33.10.7,2026-11-30,5天\n", nil)
 	const want = "45.33.10.7 # fengsui:until=2026-12-03T00:00:00+08:00\n45.33.10.7 # fengsui:until=2026-12-07T00:00:00+08:00\n"

@@ -2,6 +2,7 @@ package blockfile
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"time"
 
@@ -20,16 +21,22 @@ var (
 	endAffixes = lazyregexp.New(`^(?:截止到|截止|截至|至|到) ?| ?(?:之前|以前|前|为止|止|到期|后)$`)
 	// calendarWords matches a year, a day or an hour, which could also be read as a length of time.
 	calendarWords = lazyregexp.New(`\d{4} ?年|日|\d ?时`)
+	unitWords     = lazyregexp.New(`天|小时|分钟`)
+	// endHeadingWords matches a heading about the end of a block, but not one about another deadline, such as 整改期限.
+	endHeadingWords = lazyregexp.New(`(?i)(?:封禁|封堵|阻断|拦截|屏蔽|拉黑).*(?:截[止至]|期限|周期|有效期|时长|时限|天数|结束)|解封|解禁|到期|expir`)
 )
 
 // readEnd returns when the block of a row ends: the zero time if the row does not say, or else perhaps [policy.NoEnd].
-func (l *listBuilder) readEnd(row table.Row) (time.Time, error) {
+func (l *listBuilder) readEnd(row table.Row, unknownHeadings map[string]bool) (time.Time, error) {
 	cell := listfile.Cell(row, "until")
 	if listfile.Blank(cell) {
 		cell = listfile.Cell(row, "duration")
+		if _, err := strconv.Atoi(cell); err == nil {
+			cell += unitWords.FindString(row.Heading("duration"))
+		}
 	}
 	if listfile.Blank(cell) {
-		return time.Time{}, nil
+		return time.Time{}, checkNoOtherEnd(row, unknownHeadings)
 	}
 	text := endAffixes.ReplaceAllString(strings.TrimSpace(usertext.Fold(cell)), "")
 	if permanentWords.MatchString(text) {
@@ -49,6 +56,19 @@ func (l *listBuilder) readEnd(row table.Row) (time.Time, error) {
 		return date.AddDate(0, 0, 1), nil
 	}
 	return date.Truncate(time.Second), nil
+}
+
+// checkNoOtherEnd refuses a row if an unrecognized column seems to hold its end.
+func checkNoOtherEnd(row table.Row, unknownHeadings map[string]bool) error {
+	for i, cell := range row.Cells[:min(len(row.Cells), len(row.Headings))] {
+		heading := row.Headings[i]
+		mayBeEnd := strings.ContainsAny(cell, "0123456789天") || permanentWords.MatchString(cell)
+		if mayBeEnd && endHeadingWords.MatchString(heading) && unknownHeadings[usertext.Heading(heading)] {
+			return fmt.Errorf("the column %.40q may hold it: name that with --column HEADING=until, or leave it out with --column HEADING=",
+				heading)
+		}
+	}
+	return nil
 }
 
 // readStart returns the time from which the duration of a row counts.

@@ -99,10 +99,10 @@ func fields() []table.Field {
 			ZH:   "解封时间",
 			Aliases: []string{
 				"解封日期", "到期时间", "到期日期", "失效时间", "过期时间", "有效期至", "expires", "解除时间", "解除日期",
-				"计划解封时间", "预计解封时间", "封禁截止时间", "封禁截止日期", "封禁结束时间", "封禁至",
+				"计划解封时间", "预计解封时间", "封禁截止时间", "封禁截止日期", "封禁结束时间", "封禁截止", "封禁至",
 			},
 		},
-		{Name: "duration", ZH: "封禁时长", Aliases: []string{"封禁期限", "封堵时长", "封堵期限", "有效期"}},
+		{Name: "duration", ZH: "封禁时长", Aliases: []string{"封禁期限", "封禁天数", "封堵时长", "封堵期限", "有效期"}},
 		{Name: "since", ZH: "封禁时间", Aliases: []string{"封禁日期", "封堵时间", "封禁开始时间"}},
 		{Name: "remark", ZH: "备注", Example: "scanner", Aliases: []string{"说明", "note", "comment"}},
 		{Name: "reason", ZH: "封禁原因", Aliases: []string{"原因", "攻击类型", "攻击行为", "威胁类型"}},
@@ -148,7 +148,7 @@ func (l *listBuilder) convertTable(t *table.Table) {
 			l.Skip(place, "%s", reason)
 			continue
 		}
-		end, err := l.readEnd(row)
+		end, err := l.readEnd(row, unknownHeadings)
 		if err != nil {
 			l.RefuseRow(place, "%.40q is left out, because its end is not understood: %v", listfile.Cell(row, field), err)
 			continue
