@@ -151,7 +151,7 @@ func assemble(opt Options) *Node {
 	business := addModule(n, appauditmod.New(n.policy, masking, n.records, n.detection, search, dispatch, cases, assets,
 		dataSecurity))
 	addModule(n, agentmod.New())
-	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, assets, vulns, fileScan, verdicts))
+	hosts := addModule(n, hostsmod.New(n.mesh, n.tree, n.collector, blocking, assets, vulns, fileScan, verdicts))
 	devices := addModule(n, responsemod.New(n.tree, n.policy, n.records, blocking, dispatch, triage, cases, hosts,
 		assets))
 	reports.Hooks.BlocksOnDevices = devices.BlocksOnDevices

@@ -32,6 +32,7 @@ const (
 	ConfirmRevocations
 	ConfirmLifts
 	EndRows
+	OrderAgents
 )
 
 // table gives each ability its first level. The level 7 is that of release 0.7.0.
@@ -46,6 +47,7 @@ var table = [...]struct {
 	ConfirmRevocations: {8, "confirm_revocations", "执行上级下达的站点吊销", "carry out a revocation from above"},
 	ConfirmLifts:       {8, "confirm_lifts", "确认封禁的到期时间和解除", "confirm the ends and the lifts of blocks"},
 	EndRows:            {8, "end_rows", "按各行的解封时间解除名单中的封禁", "end each row of a block list at its own time"},
+	OrderAgents:        {8, "order_agents", "按指令隔离装有代理的主机", "tell agents of orders"},
 }
 
 // Name returns the ability's name in the API.

@@ -90,6 +90,7 @@ const (
 // goroutines only fill the spool (the on-disk queue of events) and maintain the host's network isolation.
 type enrolledAgent struct {
 	Options
+	run            string // see protocol.Report
 	state          state
 	key            *gmcrypto.PrivateKey
 	spool          *spool.Spool
@@ -115,6 +116,7 @@ type enrolledAgent struct {
 func RunEnrolled(ctx context.Context, opts Options) error {
 	agent := &enrolledAgent{
 		Options:    opts,
+		run:        rand.Text(),
 		auditProbe: activity.NewProbe(),
 		taskErrors: map[string]string{},
 		limiter:    newLimiter(opts.Rate),
@@ -265,12 +267,14 @@ func (e *enrolledAgent) checkIn(ctx context.Context) (time.Duration, error) {
 	if err != nil {
 		return 0, err
 	}
+	wasIsolated := len(e.isolation.current().Nodes) > 0
 	if answer.Order != nil {
 		e.recordTaskResult("carry out an order", e.handleOrder(ctx, answer.Order, nonce))
 	}
-	// Check in again at once if there is an order's outcome to report, if a rescan was requested by clearing lastScan,
-	// or if the key has changed.
-	if e.pendingOutcome != nil || e.lastScan.IsZero() || answer.Renewed {
+	isReleased := wasIsolated && len(e.isolation.current().Nodes) == 0
+	// Check in again at once if there is an order's outcome or a release to report, if a rescan was requested by clearing
+	// lastScan, or if the key has changed.
+	if e.pendingOutcome != nil || isReleased || e.lastScan.IsZero() || answer.Renewed {
 		return minRetryDelay, nil
 	}
 	return min(max(answer.Next, minRetryDelay), maxCheckInInterval), nil
@@ -307,6 +311,10 @@ func (e *enrolledAgent) buildReport(nonce string, welcome protocol.Welcome) *pro
 	r := &protocol.Report{
 		Nonce: nonce, Condition: e.selfStatus(), Digest: e.findingsDigest, Baseline: protocol.Digest(e.state.Baseline),
 		Changes: e.files.Changes, OmittedChanges: e.files.Untold, Sample: e.nextSample(), Outcome: e.pendingOutcome,
+		Run: e.run,
+	}
+	if r.Condition.Isolated {
+		r.Isolation = &protocol.Isolation{Decided: e.isolation.current().Decided, Left: e.Firewall.Remaining()}
 	}
 	// welcome.Findings is the digest of the findings that the site has. Send the findings only if it differs.
 	if e.findingsDigest != "" && e.findingsDigest != welcome.Findings {

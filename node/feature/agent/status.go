@@ -48,7 +48,7 @@ type Status struct {
 	WatchedFiles  int       `json:"watched_files"`
 	WaitingBytes  int64     `json:"waiting_bytes"` // of events that no node has taken yet
 	DroppedEvents uint64    `json:"dropped_events"`
-	Isolated      bool      `json:"isolated"` // as the kernel says
+	Isolated      bool      `json:"isolated"`
 	IsolatedUntil time.Time `json:"isolated_until,omitzero"`
 	Faults        []string  `json:"faults,omitempty"`
 }
@@ -134,8 +134,12 @@ func ReadStatus(dataDir string, firewall Firewall, now time.Time) (Status, error
 	if recordErr != nil && !errors.Is(recordErr, fs.ErrNotExist) {
 		status.Faults = append(status.Faults, recordErr.Error())
 	}
+	var saved isolation
 	if remaining := firewall.Remaining(); status.Isolated && remaining > 0 {
 		status.IsolatedUntil = now.Add(remaining)
+	} else if pid != 0 && loadJSON(filepath.Join(dataDir, isolationFile), &saved) == nil && saved.Until.After(now) {
+		// A running agent keeps the file and the kernel alike, and the caller may not see the agent's firewall.
+		status.Isolated, status.IsolatedUntil = true, saved.Until
 	}
 	return status, nil
 }

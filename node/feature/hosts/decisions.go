@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"time"
 
 	"fengsui/node/feature/agent/baseline"
@@ -37,6 +38,7 @@ func (svc *Service) SetBaseline(ctx context.Context, own OwnChecks) error {
 type policy struct {
 	clock     *clockguard.Guard
 	members   map[string]*Member
+	orders    agentOrders
 	updates   map[string]*Update
 	ownChecks *OwnChecks
 	checks    []baseline.Check
@@ -48,10 +50,11 @@ func (svc *Service) currentPolicy() (*policy, error) {
 	members, errMembers := svc.members.All()
 	updates, updatesRevision, errUpdates := svc.updates.Read()
 	own, errOwn := svc.ownChecks.All()
-	if err := errors.Join(errMembers, errUpdates, errOwn); err != nil {
+	all, errOrders := svc.readOrders()
+	if err := errors.Join(errMembers, errUpdates, errOwn, errOrders); err != nil {
 		return nil, err
 	}
-	po := &policy{members: members, updates: updates, ownChecks: cmp.Or(own[ownChecksID], &OwnChecks{})}
+	po := &policy{members: members, orders: all, updates: updates, ownChecks: cmp.Or(own[ownChecksID], &OwnChecks{})}
 	po.revision = fmt.Sprint(updatesRevision, po.ownChecks.Version)
 	svc.mu.Lock()
 	defer svc.mu.Unlock()
@@ -71,7 +74,9 @@ func (svc *Service) currentPolicy() (*policy, error) {
 // orderFor returns the next order for a host, or nil if there is none. An order tells the host to isolate itself, to
 // end its isolation, or to install an update. m is the enrolled host, and s is the status that it last reported.
 func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
-	switch isolation := m.Isolation; stateOf(m, s) {
+	states := po.orders.listStates(m, s)
+	current := states[len(states)-1]
+	switch isolation := current.wanted; current.name {
 	case Isolating: // the host has not answered the order to isolate itself yet
 		return &protocol.Order{
 			ID:       isolation.orderID(),
@@ -80,7 +85,10 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 			Duration: time.Until(isolation.Until),
 			Allow:    isolation.Allow,
 		}
-	case Releasing: // the isolation has ended, but the host still reports that it is isolated
+	case Releasing:
+		if !current.isIsolated() {
+			break
+		}
 		// HasPassed reports whether the deadline Until, set at the time Since, is over. It allows for clock jumps.
 		if !po.clock.HasPassed(isolation.Since, isolation.Until) {
 			// The isolation appears to have ended only because this node's clock jumped.
@@ -105,11 +113,13 @@ func (po *policy) orderFor(m *Member, s *Status) *protocol.Order {
 
 // isCurrentOrder reports whether order is the ID of the host's isolation, or of an update that has been released to any
 // hosts, even if that update is now halted. An update in the state Announced has not been released yet.
-func (po *policy) isCurrentOrder(m *Member, order string) bool {
+func (po *policy) isCurrentOrder(m *Member, s *Status, order string) bool {
 	for _, u := range po.updates {
 		if u.State != Announced && u.orderID() == order {
 			return true
 		}
 	}
-	return m.Isolation != nil && m.Isolation.orderID() == order
+	return slices.ContainsFunc(po.orders.listStates(m, s), func(st machineState) bool {
+		return st.wanted != nil && st.wanted.orderID() == order
+	})
 }

@@ -1,8 +1,8 @@
 // Package hosts is the server side of the host agents. It enrols, renews and revokes hosts, receives their reports,
 // scores them, and sends them orders.
 //
-// Decisions by users are kept in the document store: membership, isolations, updates and the baseline (the
-// configuration checks that hosts run). Reports from hosts are kept in the observation store, a replicated
+// A user's isolation is an order of package orders. Other decisions are kept in the document store: membership, updates
+// and the baseline (the configuration checks that hosts run). Reports from hosts are kept in the observation store, a replicated
 // last-writer-wins store, and only under the name that the host's key has authenticated. Only the site's aggregate
 // statistics of those reports are replicated to the sites above.
 //

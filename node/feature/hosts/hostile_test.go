@@ -95,7 +95,7 @@ func TestLinkageEndsOnlyItsOwnIsolation(t *testing.T) {
 		then(errors.Join(s.Hold(ctx, "web", i), s.Isolate(ctx, "web", i)), Isolated, true)
 		then(s.ReleaseHold(ctx, "web"), Isolated, false)
 		then(s.Hold(ctx, "web", Isolation{Until: time.Now().Add(time.Second), Reason: "to cut it short"}), Isolated,
-			true)
+			false) // the hold has ended, and the order stands
 		then(s.ReleaseHold(ctx, "web"), Isolated, false)
 	})
 }

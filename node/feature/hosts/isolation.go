@@ -3,6 +3,7 @@ package hosts
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"net/netip"
@@ -13,6 +14,7 @@ import (
 	"fengsui/analyze/hostmap"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/siem/blocking/blockstate"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/storage/docstore"
 )
 
@@ -21,6 +23,7 @@ const maxAllowedNetworks = 16
 // Isolation disconnects a host from everything except its site's nodes and the networks in Allow. The host's agent
 // receives the order at its next check-in, which is its periodic call to the site.
 type Isolation struct {
+	Order  string         `json:"order,omitempty" doc:"its ID; absent if a device holds the host"`
 	Since  time.Time      `json:"since"` // set by the Service
 	Until  time.Time      `json:"until"`
 	Reason string         `json:"reason"`
@@ -33,24 +36,44 @@ func (i *Isolation) isActive() bool { return i != nil && time.Now().Before(i.Unt
 // orderID returns the ID under which the agent reports the outcome of this isolation.
 func (i *Isolation) orderID() string { return "isolation/" + i.Since.UTC().Format(time.RFC3339Nano) }
 
-// Isolate orders a host to be isolated at its next check-in, on behalf of a user. It replaces any earlier isolation.
+// Isolate gives the order to isolate a host, in place of any earlier one. Of several clones, host must be the address of
+// one.
 func (svc *Service) Isolate(ctx context.Context, host string, i Isolation) error {
-	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		if m.Hold != holdNone && m.Isolation.isActive() {
-			m.Hold = holdShared
-		} else {
-			m.Hold = holdNone
-		}
-		m.Isolation = i
-	})
+	m, machines, err := svc.findMachines(host)
+	if err != nil {
+		return err
+	}
+	if err := svc.checkIsolation(m, machines, &i); err != nil {
+		return err
+	}
+	// What an old node has stored comes first, so that it is replaced too.
+	if err := docstore.Retry(func() error { return svc.migrateIsolation(ctx, m.ID) }); err != nil {
+		return err
+	}
+	return svc.give(ctx, orders.NewID(), m, machines[0], &i)
 }
 
-// isolate validates i and checks that the host accepts isolation orders. It then calls apply to change the host's
-// record (Member), and commits the change.
-func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply func(*Member, *Isolation)) error {
-	i.Since = time.Now()
+// findMachines returns a host and its machines. If host is the address of a clone, it returns only those at that address.
+func (svc *Service) findMachines(host string) (*Member, []machine, error) {
+	m, err := svc.findMember(host)
+	if err != nil {
+		return nil, nil, err
+	}
+	machines := svc.statusOf(m).listMachines()
+	if address, err := netip.ParseAddr(host); err == nil && len(machines) > 1 {
+		machines = slices.DeleteFunc(machines, func(at machine) bool { return at.From != address.Unmap().String() })
+	}
+	if len(machines) == 0 {
+		return nil, nil, docstore.ErrUnknown
+	}
+	return m, machines, nil
+}
+
+// checkIsolation returns an error unless an isolation is valid, and would cut off one machine that accepts it.
+func (svc *Service) checkIsolation(m *Member, machines []machine, i *Isolation) error {
+	s := svc.statusOf(m)
 	switch {
-	case !i.isActive() || i.Until.Sub(i.Since) > protocol.IsolationMax:
+	case !i.isActive() || time.Until(i.Until) > protocol.IsolationMax:
 		return docstore.Invalidf("an isolation must end within the next 7 days")
 	case strings.TrimSpace(i.Reason) == "":
 		return docstore.Invalidf("say why the host is isolated")
@@ -58,26 +81,41 @@ func (svc *Service) isolate(ctx context.Context, host string, i Isolation, apply
 		slices.ContainsFunc(i.Allow, func(p netip.Prefix) bool { return p.Bits() < 8 }):
 		return docstore.Invalidf("an isolation leaves at most %d networks open, none larger than a /8",
 			maxAllowedNetworks)
+	case m.RevokeReason != "":
+		return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
+	case len(machines) > 1:
+		return docstore.Invalidf(
+			"several machines use the key of %s, from %s: isolate one with fengsui host isolate ADDRESS, or enrol each anew",
+			m.ID, strings.Join(s.listCloneAddresses(), ", "))
+	case !slices.Contains(s.Condition.Allows, protocol.DoIsolate):
+		return docstore.Invalidf(
+			"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
 	}
-	return svc.updateMember(ctx, host, "isolate until "+i.Until.UTC().Format(time.RFC3339), func(m *Member) error {
-		if m.RevokeReason != "" {
-			return docstore.Invalidf("%s is revoked and takes no orders", m.ID)
-		}
-		if !slices.Contains(svc.statusOf(m).Condition.Allows, protocol.DoIsolate) {
-			return docstore.Invalidf(
-				"the owner of %s does not allow that: its agent would have to run with --allow isolate", m.ID)
-		}
-		apply(m, &i)
-		return nil
-	})
+	return nil
 }
 
-// Release ends a host's isolation at its next check-in.
-func (svc *Service) Release(ctx context.Context, host string) error {
-	return svc.updateMember(ctx, host, "let back", func(m *Member) error {
-		m.endIsolation()
-		return nil
-	})
+// Release lifts the orders that isolate a host, and ends an isolation that the site has forgotten. by is a user's name.
+// The host's state is Releasing until its agent has confirmed that.
+func (svc *Service) Release(ctx context.Context, host, by string) error {
+	m, machines, err := svc.findMachines(host)
+	if err != nil {
+		return err
+	}
+	if m.Hold != holdNone && m.Isolation.isActive() {
+		if err := svc.cfg.LiftHold(ctx, nameTarget(m, machines[0])); err != nil {
+			return err
+		}
+		if err := svc.ReleaseHold(ctx, m.ID); err != nil {
+			return err
+		}
+	}
+	if err := docstore.Retry(func() error { return svc.migrateIsolation(ctx, m.ID) }); err != nil {
+		return err
+	}
+	if m, err = svc.members.Get(m.ID); err != nil {
+		return err
+	}
+	return svc.lift(ctx, m, machines, by)
 }
 
 func (m *Member) endIsolation() {
@@ -88,9 +126,9 @@ func (m *Member) endIsolation() {
 	}
 }
 
-// responseHold records whether a response action has requested a host's isolation, either alone or in addition to a
-// user's call of Isolate. A response action requires a weaker permission than Isolate does. It therefore must neither
-// replace nor end an isolation that Isolate ordered.
+// responseHold says whose isolation is in a host's document. The document is the table of the devices with the profile
+// agent: such a device holds a host there while it carries out an order. Release 0.7.0 stores a user's isolation there
+// too, which a device must neither replace nor end.
 type responseHold string
 
 const (
@@ -101,20 +139,24 @@ const (
 	holdShared    responseHold = "shared"
 )
 
-// Hold is like Isolate, but on behalf of a response action. A long action repeats it every few minutes, which renews the
-// isolation about once a day.
+// Hold isolates a host for a device that carries out an order. The device repeats a long hold every few minutes, which
+// renews the isolation about once a day.
 func (svc *Service) Hold(ctx context.Context, host string, i Isolation) error {
-	if m, err := svc.findMember(host); err == nil && stateOf(m, svc.statusOf(m)) == Isolated && !m.needsRenewal(i.Until) {
-		return nil
+	m, state, err := svc.findState(host)
+	if err != nil || state.name == Isolated && m.Isolation.isActive() && !m.needsRenewal(i.Until) {
+		return err
 	}
-	return svc.isolate(ctx, host, i, func(m *Member, i *Isolation) {
-		// A user's isolation is already active: share it without replacing it.
-		if m.Hold != holdExclusive && m.Isolation.isActive() {
+	i.Since = time.Now()
+	return svc.updateMember(ctx, host, "isolate until "+i.Until.UTC().Format(time.RFC3339), func(m *Member) error {
+		if err := svc.checkIsolation(m, svc.statusOf(m).listMachines(), &i); err != nil {
+			return err
+		}
+		if m.hasUserIsolation() {
 			m.Hold = holdShared
 		} else {
-			m.Hold = holdExclusive
-			m.Isolation = i
+			m.Hold, m.Isolation = holdExclusive, &i
 		}
+		return nil
 	})
 }
 
@@ -141,15 +183,15 @@ func (svc *Service) ReleaseHold(ctx context.Context, host string) error {
 	})
 }
 
-// IsHeld reports whether the host was isolated at its last check-in. It returns false if the active isolation was
-// ordered only by Isolate, and not by a response action.
+// IsHeld reports whether the host's agent confirms an isolation that a device holds, or has not yet confirmed its end.
 func (svc *Service) IsHeld(host string) (bool, error) {
-	m, err := svc.findMember(host)
+	m, state, err := svc.findState(host)
 	if err != nil {
 		return false, err
 	}
-	orderedByUserOnly := m.Hold == holdNone && m.Isolation.isActive()
-	return svc.statusOf(m).Condition.Isolated && !orderedByUserOnly, nil
+	isHeld := m.Hold != holdNone && m.Isolation.isActive()
+	isForOthers := state.wanted.isActive() || state.isForgotten()
+	return state.isIsolated() && (isHeld || !isForOthers), nil
 }
 
 // States of a host.
@@ -165,76 +207,127 @@ const (
 	Agentless     = "agentless" // a Windows host, known from logs, alerts and scans
 )
 
-// stateOf derives a host's state from the isolation that is ordered and the status that the host last reported.
-func stateOf(m *Member, s *Status) string {
-	switch shouldBeIsolated := m.Isolation.isActive(); {
-	case m.RevokeReason != "":
-		return Revoked
-	case s.LastSeen.IsZero():
-		return Waiting
-	case s.isSilent():
-		return Silent
-	// The host has not answered the isolation order yet.
-	case shouldBeIsolated && s.outcome(m.Isolation.orderID()) == nil:
-		return Isolating
-	case shouldBeIsolated && s.Condition.Isolated:
-		return Isolated
-	case shouldBeIsolated:
-		return IsolationLost
-	// The isolation has ended, but the host still reports that it is isolated.
-	case s.Condition.Isolated && m.Isolation != nil:
-		return Releasing
-	}
-	return Online
+// machineState compares what a machine has reported with what it is told.
+type machineState struct {
+	machine
+	wanted *Isolation // see agentOrders.findIsolation
+	name   string     // one of the states of a host
 }
 
-// ListPlaces returns the state of the agents that are told to isolate their hosts, or could do so for the given orders.
-func (svc *Service) ListPlaces(orders []blockstate.Order) (places []blockstate.Place, err error) {
-	members, err := svc.members.All()
+// isForgotten reports whether the machine has an isolation that no order explains, as after a restore of the site.
+func (st *machineState) isForgotten() bool {
+	return st.isIsolated() && !st.wanted.isActive() && (st.wanted == nil || st.Decided.After(st.wanted.Since))
+}
+
+// listStates returns the state of each of [Status.listMachines].
+func (all agentOrders) listStates(m *Member, s *Status) (states []machineState) {
+	for _, at := range s.listMachines() {
+		st := machineState{machine: at, wanted: all.findIsolation(m, at), name: Online}
+		switch shouldBeIsolated := st.wanted.isActive(); {
+		case m.RevokeReason != "":
+			st.name = Revoked
+		case s.LastSeen.IsZero():
+			st.name = Waiting
+		case s.isSilent():
+			st.name = Silent
+		case shouldBeIsolated && s.outcome(st.wanted.orderID()) == nil:
+			st.name = Isolating
+		case shouldBeIsolated && at.isIsolated(), st.isForgotten():
+			st.name = Isolated
+		case shouldBeIsolated:
+			st.name = IsolationLost
+		// A report from before the lift confirms nothing, because an order may have been on its way.
+		case at.isIsolated(), st.wanted != nil && at.Seen.Before(st.wanted.Since):
+			st.name = Releasing
+		}
+		states = append(states, st)
+	}
+	return states
+}
+
+// stateOf returns the state of a host. Of several clones, it is that of the one which most needs attention.
+func (all agentOrders) stateOf(m *Member, s *Status) machineState {
+	ranks := []string{Online, Isolated, Releasing, Isolating, IsolationLost}
+	return slices.MaxFunc(all.listStates(m, s), func(a, b machineState) int {
+		return cmp.Or(slices.Index(ranks, a.name)-slices.Index(ranks, b.name), a.Until.Compare(b.Until))
+	})
+}
+
+func (svc *Service) findState(host string) (*Member, machineState, error) {
+	m, errMember := svc.findMember(host)
+	all, err := svc.readOrders()
+	if err := errors.Join(errMember, err); err != nil {
+		return nil, machineState{}, err
+	}
+	return m, all.stateOf(m, svc.statusOf(m)), nil
+}
+
+// nameTarget returns what orders and places call a machine.
+func nameTarget(m *Member, at machine) string {
+	if at.IsClone {
+		return at.From
+	}
+	return cmp.Or(at.Address, hostmap.HostName(m.ID), m.ID)
+}
+
+// ListPlaces returns the state of the agents that isolate their hosts, are told to, or could do so for the given orders.
+func (svc *Service) ListPlaces(wanted []blockstate.Order) (places []blockstate.Place, err error) {
+	members, errMembers := svc.members.All()
+	all, err := svc.readOrders()
 	for _, name := range slices.Sorted(maps.Keys(members)) {
 		m := members[name]
 		s := svc.statusOf(m)
-		p := blockstate.Place{Target: cmp.Or(s.Address, hostmap.HostName(name), name), Kind: blockstate.OnAgent, Name: name}
-		p.Reach = blockstate.ReachAll
-		i := slices.IndexFunc(orders, func(o blockstate.Order) bool { return o.Target == s.Address })
-		switch {
-		case m.Isolation.isActive():
-			svc.describeIsolation(&p, m, s)
-		case i >= 0 && m.RevokeReason == "" && slices.Contains(s.Condition.Allows, protocol.DoIsolate):
-			p.State, p.Until = blockstate.Unused, orders[i].Until
-			p.Detail = "no response device with the profile agent covers this host; a security administrator can add one"
-		default:
-			continue
+		for _, st := range all.listStates(m, s) {
+			p := blockstate.Place{Target: nameTarget(m, st.machine), Kind: blockstate.OnAgent, Name: name, Reach: blockstate.ReachAll}
+			i := slices.IndexFunc(wanted, func(o blockstate.Order) bool { return o.Target == st.Address })
+			switch {
+			case st.wanted.isActive() || st.isIsolated():
+				svc.describeIsolation(&p, &st, s)
+			case i >= 0 && m.RevokeReason == "" && slices.Contains(s.Condition.Allows, protocol.DoIsolate):
+				p.State, p.Until = blockstate.Unused, wanted[i].Until
+				p.Detail = "no response device with the profile agent covers this host; a security administrator can add one"
+			default:
+				continue
+			}
+			places = append(places, p)
 		}
-		places = append(places, p)
 	}
-	return places, err
+	return places, errors.Join(errMembers, err)
 }
 
-// describeIsolation fills in what the agent of a host that is to be isolated has last reported.
-func (svc *Service) describeIsolation(p *blockstate.Place, m *Member, s *Status) {
-	p.Until = m.Isolation.Until
-	if m.Isolation.By != "" {
-		p.By = blockstate.Person{Site: svc.cfg.Site, Name: m.Isolation.By}
+// describeIsolation fills in what a machine has last reported. If it is isolated, the end is the one that it holds.
+func (svc *Service) describeIsolation(p *blockstate.Place, st *machineState, s *Status) {
+	wanted := cmp.Or(st.wanted, &Isolation{})
+	p.Until = wanted.Until
+	if st.isIsolated() {
+		p.Until = st.latestEnd()
 	}
-	outcome := s.outcome(m.Isolation.orderID())
-	switch state := stateOf(m, s); {
-	case state == Isolated:
-		p.State = blockstate.InForce
-		if len(m.Isolation.Allow) > 0 {
-			p.Detail = fmt.Sprintf("stops all traffic except with %s", m.Isolation.Allow)
+	if wanted.By != "" && !st.isForgotten() {
+		p.By = blockstate.Person{Site: svc.cfg.Site, Name: wanted.By}
+	}
+	outcome := s.outcome(wanted.orderID())
+	switch {
+	case st.isIsolated() && (st.name == Silent || st.name == Revoked):
+		p.State, p.Detail = blockstate.Unconfirmed, "its last report is too old"
+	case st.isForgotten():
+		p.State, p.Detail = blockstate.InForce, "the site has no order for this isolation, as after a restore: fengsui host release ends it"
+	case st.name == Isolating && !s.ignoresIsolation():
+		p.State = blockstate.Pending
+		if p.Until.Before(wanted.Until) { // it still holds the end from before an extension
+			p.State = blockstate.InForce
 		}
-		address, _ := netip.ParseAddr(s.Address) // no network contains an invalid address
-		if slices.ContainsFunc(m.Isolation.Allow, func(open netip.Prefix) bool { return open.Contains(address) }) {
+	case wanted.isActive() && outcome == nil:
+		p.State, p.Detail = blockstate.Failed, "the agent has not answered the order"
+	case wanted.isActive() && (outcome.Error != "" || !st.isIsolated()):
+		p.State, p.Detail = blockstate.Failed, cmp.Or(outcome.Error, "the isolation was ended at the host")
+	default:
+		p.State = blockstate.InForce
+		if len(wanted.Allow) > 0 {
+			p.Detail = fmt.Sprintf("stops all traffic except with %s", wanted.Allow)
+		}
+		address, _ := netip.ParseAddr(st.Address) // no network contains an invalid address
+		if slices.ContainsFunc(wanted.Allow, func(open netip.Prefix) bool { return open.Contains(address) }) {
 			p.Reach = blockstate.ReachRouted
 		}
-	case state == Isolating && !s.ignoresIsolation():
-		p.State = blockstate.Pending
-	case outcome == nil:
-		p.State, p.Detail = blockstate.Failed, "the agent has not answered the order"
-	case s.Condition.Isolated:
-		p.State, p.Detail = blockstate.Unconfirmed, "its last report is too old"
-	default:
-		p.State, p.Detail = blockstate.Failed, cmp.Or(outcome.Error, "the isolation was ended at the host")
 	}
 }

@@ -40,6 +40,10 @@ type Row struct {
 	Trend             []Point `json:"trend,omitempty"`
 
 	Unknown []string `json:"unknown,omitempty" enum:"updates,baseline,files,logs" doc:"what the score cannot count"`
+
+	IsolatedUntil time.Time `json:"isolated_until,omitzero" doc:"the end that its agent has reported"`
+	Forgotten     bool      `json:"forgotten,omitempty" doc:"it is isolated, and the site has no order for that, as after a restore"`
+	Clones        []string  `json:"clones,omitempty" doc:"the addresses of the machines that share its key, if there are several"`
 }
 
 // rowOf summarizes a host from its enrolment record m and its reported status s. In each of s.MissingUpdates,
@@ -47,11 +51,11 @@ type Row struct {
 //
 // s.RemoteAddress is the address from which the host connects. s.Address is the same, but is set only if the host
 // reports it as its own. s.ClaimedAddress is the first address that the host reports.
-func rowOf(m *Member, s *Status) Row {
+func (all agentOrders) rowOf(m *Member, s *Status) Row {
 	r := Row{
 		Name:              m.ID,
 		Group:             m.Group,
-		State:             stateOf(m, s),
+		Clones:            s.listCloneAddresses(),
 		Address:           cmp.Or(s.Address, s.ClaimedAddress, s.RemoteAddress),
 		OS:                s.OS,
 		Seen:              s.LastSeen,
@@ -61,6 +65,10 @@ func rowOf(m *Member, s *Status) Row {
 		FailedChecks:      len(s.Failed),
 		UnreviewedChanges: s.unreviewed(m),
 		Trend:             s.Trend,
+	}
+	r.setState(new(all.stateOf(m, s)))
+	if r.Clones != nil {
+		r.Address = r.Clones[0] // rather than that of whichever has checked in last
 	}
 	for _, gap := range s.MissingUpdates {
 		if len(gap.Programs) > 0 {
@@ -76,6 +84,13 @@ func rowOf(m *Member, s *Status) Row {
 		r.Score = r.Penalties.score()
 	}
 	return r
+}
+
+func (r *Row) setState(st *machineState) {
+	r.State, r.Forgotten, r.IsolatedUntil = st.name, st.isForgotten(), time.Time{}
+	if st.isIsolated() {
+		r.IsolatedUntil = st.Until
+	}
 }
 
 // Filter selects hosts.
@@ -99,7 +114,7 @@ func (f *Filter) matches(r *Row, s *Status) bool {
 	if f.FailedCheck != "" && !slices.Contains(s.Failed, f.FailedCheck) {
 		return false
 	}
-	searchable := strings.ToLower(r.Name + " " + r.Group + " " + r.Address + " " + r.OS)
+	searchable := strings.ToLower(r.Name + " " + r.Group + " " + r.Address + " " + r.OS + " " + strings.Join(r.Clones, " "))
 	return strings.Contains(searchable, strings.ToLower(f.Text))
 }
 
@@ -111,11 +126,12 @@ type Page struct {
 
 // Hosts lists hosts, the worst first.
 func (svc *Service) Hosts(filter Filter) (Page, error) {
-	members, err := svc.members.All()
+	members, errMembers := svc.members.All()
+	all, err := svc.readOrders()
 	rows := []Row{}
 	for _, m := range members {
 		s := svc.statusOf(m)
-		r := rowOf(m, s)
+		r := all.rowOf(m, s)
 		if filter.matches(&r, s) {
 			rows = append(rows, r)
 		}
@@ -137,7 +153,7 @@ func (svc *Service) Hosts(filter Filter) (Page, error) {
 		return cmp.Or(cmp.Compare(sortKey(a), sortKey(b)), cmp.Compare(a.Name, b.Name))
 	})
 	page, total := paging.Slice(rows, filter.Offset, cmp.Or(filter.Limit, paging.DefaultLimit))
-	return Page{total, page}, errors.Join(err, agentlessErr)
+	return Page{total, page}, errors.Join(errMembers, err, agentlessErr)
 }
 
 // Host holds all details of one host. From is the address from which the site sees the host connect. Revoked is the
@@ -210,7 +226,7 @@ func (svc *Service) Host(host string) (*Host, error) {
 	slices.Reverse(changes)
 	s := svc.statusOf(m)
 	h := &Host{
-		Row:          rowOf(m, s),
+		Row:          hostPolicy.orders.rowOf(m, s),
 		From:         s.RemoteAddress,
 		Enrolled:     m.Enrolled,
 		Key:          m.Key.String(),
@@ -220,9 +236,19 @@ func (svc *Service) Host(host string) (*Host, error) {
 		Changes:      changes,
 		TotalChanges: s.Changes,
 	}
-	if m.Isolation.isActive() {
-		h.Isolation = m.Isolation
-		if outcome := s.outcome(m.Isolation.orderID()); outcome != nil {
+	state := hostPolicy.orders.stateOf(m, s)
+	// The address of a clone means that machine alone.
+	for _, clone := range hostPolicy.orders.listStates(m, s) {
+		if clone.IsClone && clone.From == host {
+			state = clone
+			h.Address = host
+			h.setState(&clone)
+		}
+	}
+	h.Agent.Isolated = state.isIsolated()
+	if state.wanted.isActive() {
+		h.Isolation = state.wanted
+		if outcome := s.outcome(state.wanted.orderID()); outcome != nil {
 			h.IsolationError = outcome.Error
 		}
 	}

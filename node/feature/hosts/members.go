@@ -32,10 +32,9 @@ type Member struct {
 	KeySince     time.Time            `json:"key_since"`
 	NextKey      gmcrypto.Fingerprint `json:"next_key,omitzero"` // replaces Key when it is first used
 	RevokeReason string               `json:"revoked,omitempty"` // the reason for revocation; "": not revoked
-	Isolation    *Isolation           `json:"isolation,omitempty"`
-	// Hold indicates whether a response action has requested the host's isolation from the network. It is holdNone if
-	// not, holdExclusive if only a response action has, and holdShared if a user has too.
-	Hold responseHold `json:"hold,omitempty"`
+	// Isolation is a device's hold on the host, or a user's isolation as release 0.7.0 stores it. Hold says which.
+	Isolation *Isolation   `json:"isolation,omitempty"`
+	Hold      responseHold `json:"hold,omitempty"`
 	// Reviewed is the number of the host's reported file changes that a user has accepted.
 	Reviewed int `json:"reviewed,omitempty"`
 }
@@ -205,9 +204,10 @@ func (svc *Service) findMember(host string) (*Member, error) {
 	if err != nil {
 		return nil, err
 	}
+	isThere := func(at machine) bool { return at.Address == addr.Unmap().String() }
 	var matches []*Member
 	for _, m := range all {
-		if s := svc.statusOf(m); m.RevokeReason == "" && !s.isSilent() && s.Address == addr.Unmap().String() {
+		if s := svc.statusOf(m); m.RevokeReason == "" && !s.isSilent() && slices.ContainsFunc(s.listMachines(), isThere) {
 			matches = append(matches, m)
 		}
 	}

@@ -22,6 +22,7 @@ import (
 	"fengsui/node/feature/agent/integrity"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/lwwstore"
 )
@@ -46,6 +47,14 @@ type Config struct {
 	Jobs           *background.Runner
 	Raise          func(*alert.Alert)
 	Logger         *slog.Logger
+
+	Orders *orders.Store
+	// LiftHold lifts the orders for which a device holds the host at an address.
+	LiftHold func(ctx context.Context, address string) error
+	// OnIsolated is called when a stored status says that a host is isolated. It must not block.
+	OnIsolated func()
+	// HasOldNodes reports whether a node of the site knows isolations only from the hosts' documents.
+	HasOldNodes func() bool
 
 	// These callbacks receive the data that hosts report, and each may be nil. Events receives processes, connections
 	// and logs. AddSurvey receives a host's findings for vulnerability management, and AddSightings its details for the
@@ -99,6 +108,8 @@ type Service struct {
 	statusCache        map[string]*Status // values are immutable, and are replaced on change
 	unsavedStatuses    map[string]*Status
 	limiters           map[string]*hostLimiter // limit the rate and concurrency of each host's check-ins
+	orderIndex         *orders.Index           // from which orders was made
+	orders             agentOrders
 	compiledChecks     []baseline.Check
 	compiledChecksText string // the YAML text from which compiledChecks was compiled
 }
@@ -148,9 +159,14 @@ func Open(cfg Config) (*Service, error) {
 		switch known := svc.statusCache[item.Key]; {
 		case item.Deleted:
 			delete(svc.statusCache, item.Key)
-		case known == nil || item.Value.LastSeen.After(known.LastSeen):
+			return
+		// Clones may check in at different nodes, and are noticed only if these take each other's statuses.
+		case known == nil || item.Value.LastSeen.After(known.LastSeen) || item.Value.lacksMachine(known.currentMachine()):
 			svc.statusCache[item.Key] = item.Value
 			svc.wake()
+		}
+		if item.Value.Condition.Isolated {
+			cfg.OnIsolated()
 		}
 	})
 }
@@ -177,14 +193,14 @@ func (svc *Service) statusOf(m *Member) *Status {
 	return &Status{Enrolled: m.Enrolled}
 }
 
-// Run stores the statuses of hosts until ctx ends. On the leader, it also advances update roll-outs, raises alerts for
-// silent hosts and updates the statistics. It is idle while there are no hosts.
+// Run stores the statuses of hosts until ctx ends. On the leader, it also migrates isolations, advances update roll-outs,
+// raises alerts for silent hosts and updates the statistics. It is idle while there are no hosts.
 func (svc *Service) Run(ctx context.Context) error {
 	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	maintain := func(ctx context.Context) (time.Duration, error) {
 		err := svc.saveStatuses()
 		if svc.cfg.Jobs.IsLeader() {
-			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
+			err = errors.Join(err, svc.migrateIsolations(ctx), svc.advanceRollouts(ctx), monitor.runOnce())
 		}
 		switch {
 		case svc.members.Len() > 0:
@@ -198,7 +214,7 @@ func (svc *Service) Run(ctx context.Context) error {
 		Name:      "maintain hosts",
 		Pass:      maintain,
 		EveryNode: true,
-		Watch:     []background.Watch{svc.members.Watch, background.OnSignal(svc.wakeup)},
+		Watch:     append(svc.cfg.Orders.Watches(), svc.members.Watch, background.OnSignal(svc.wakeup)),
 		Delay:     batchDelay,
 		Pause:     batchDelay,
 	})

@@ -17,6 +17,7 @@ import (
 	"fengsui/node/feature/agent/inventory"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/feature/agent/software"
+	"fengsui/node/siem/blocking/orders/orderstest"
 	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
@@ -42,7 +43,7 @@ func read(path ...string) string {
 // L-5.3-e1.
 func TestUpdatesGoToTwoHostsFirst(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
-		all := []*machine{
+		all := []*computer{
 			s.machine("a", "patch", "library"),
 			s.machine("b", "patch", "library"),
 			s.machine("c", "patch", "library"),
@@ -179,6 +180,7 @@ func TestScoresFollowWhatIsInUse(t *testing.T) {
 			Site:         "440100",
 			Docs:         docstoretest.New(t),
 			Observations: lwwstoretest.New(t, "440100"),
+			Orders:       orderstest.New(t, "440100", nil, nil),
 		}))
 		lwwstoretest.Join(t, s.cfg.Observations, city.cfg.Observations)
 		pass(time.Minute)
@@ -269,7 +271,7 @@ func TestIsolationAndTheWaysBack(t *testing.T) {
 			}
 		}
 		then(order(), Isolated, true)
-		then(s.Release(t.Context(), "web"), Online, false)
+		then(s.Release(t.Context(), "web", "wang"), Online, false)
 
 		then(order(), Isolated, true)
 		s.cut.Store(true)
@@ -278,7 +280,7 @@ func TestIsolationAndTheWaysBack(t *testing.T) {
 		s.restart(m)
 		then(nil, Isolated, true)
 		pass(2 * time.Minute)
-		then(nil, Releasing, false)
+		then(nil, Online, false) // the end that the agent reported has passed
 		s.cut.Store(false)
 		s.restart(m)
 		s.alarmed()
@@ -341,7 +343,7 @@ func TestKeysAreRenewedAndRevoked(t *testing.T) {
 		m := s.machine("web")
 		s.stop()
 		for _, dark := range []time.Duration{61 * day, 365 * day} {
-			thief := puppet{s, "web", must(gmcrypto.LoadKey(filepath.Join(m.Data, "key"), nil))}
+			thief := puppet{s, "web", must(gmcrypto.LoadKey(filepath.Join(m.Data, "key"), nil)), "198.51.100.7"}
 			m.stop()
 			if pass(dark); thief.say(protocol.Report{}).Accepted != (dark < keyExpiryAge) {
 				t.Errorf("after %v the key is good for the wrong things", dark)

@@ -22,6 +22,7 @@ import (
 	"fengsui/node/feature/agent/agenttest"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/infra/background"
+	"fengsui/node/siem/blocking/orders/orderstest"
 	"fengsui/node/storage/docstore/docstoretest"
 	"fengsui/node/storage/lwwstore/lwwstoretest"
 )
@@ -34,6 +35,8 @@ type site struct {
 	root *identity.Certificate
 	stop func()
 	cut  atomic.Bool
+
+	hasOldNodes atomic.Bool
 
 	seen    sync.Mutex
 	alerts  []string
@@ -74,6 +77,10 @@ func play(t *testing.T, story func(*testing.T, *site)) {
 			Site:         "440106",
 			Docs:         cards,
 			Observations: lwwstoretest.New(t, "440106"),
+			Orders:       orderstest.New(t, "440106", nil, nil),
+			LiftHold:     func(context.Context, string) error { return nil },
+			OnIsolated:   func() {},
+			HasOldNodes:  s.hasOldNodes.Load,
 			Authority:    s,
 			Jobs:         &background.Runner{},
 			Logger:       quiet,
@@ -136,6 +143,10 @@ func (s *site) is(host, state string) *Host {
 }
 
 func (s *site) dial(_ context.Context, _ agent.Home, key *gmcrypto.PrivateKey, _ string) (net.Conn, error) {
+	return s.dialFrom("198.51.100.7", key)
+}
+
+func (s *site) dialFrom(address string, key *gmcrypto.PrivateKey) (net.Conn, error) {
 	if s.cut.Load() {
 		return nil, errors.New("no line")
 	}
@@ -144,7 +155,7 @@ func (s *site) dial(_ context.Context, _ agent.Home, key *gmcrypto.PrivateKey, _
 		defer far.Close()
 		_ = s.Serve(s.t.Context(), far, Client{
 			Key:               key.Public().Fingerprint(),
-			From:              netip.MustParseAddr("198.51.100.7"),
+			From:              netip.MustParseAddr(address),
 			MarkAuthenticated: func() {},
 		})
 	}()
@@ -167,14 +178,14 @@ func (w *wall) Release() error { w.until.Store(0); return nil }
 
 func (w *wall) Remaining() time.Duration { return max(0, time.Until(time.Unix(0, w.until.Load()))) }
 
-// machine is the real agent on a system of its own, which has portal 1.0.
-type machine struct {
+// computer is the real agent on a system of its own, which has portal 1.0.
+type computer struct {
 	agent.Options
 	stop func()
 }
 
-func (s *site) machine(name string, allow ...string) *machine {
-	m := &machine{Options: agent.Options{
+func (s *site) machine(name string, allow ...string) *computer {
+	m := &computer{Options: agent.Options{
 		Data:           s.t.TempDir(),
 		RootDir:        agenttest.System(s.t, "portal", "1.0"),
 		Libraries:      s.t.TempDir(),
@@ -191,7 +202,7 @@ func (s *site) machine(name string, allow ...string) *machine {
 	return m
 }
 
-func (s *site) restart(m *machine) {
+func (s *site) restart(m *computer) {
 	m.stop()
 	terms := m.Options
 	m.stop = s.start(func(ctx context.Context) error { return agent.RunEnrolled(ctx, terms) })
@@ -203,17 +214,18 @@ type puppet struct {
 	site *site
 	name string
 	key  *gmcrypto.PrivateKey
+	from string
 }
 
 func (s *site) puppet(name string) puppet {
-	p := puppet{s, name, must(gmcrypto.GenerateKey())}
+	p := puppet{s, name, must(gmcrypto.GenerateKey()), "198.51.100.7"}
 	_, err := p.visit(protocol.Hello{Host: name, Invitation: s.token().Secret}, nil)
 	s.ok(err)
 	return p
 }
 
 func (p puppet) visit(hello protocol.Hello, report any) (a protocol.Answer, err error) {
-	conn := must(p.site.dial(p.site.t.Context(), agent.Home{}, p.key, ""))
+	conn := must(p.site.dialFrom(p.from, p.key))
 	defer synctest.Wait()
 	defer conn.Close()
 	var w protocol.Welcome

@@ -73,8 +73,9 @@ func (svc *Service) Overview() (o Overview, err error) {
 // currentStats computes this site's statistics from its members, the enrolled hosts. It also returns the statistics
 // that were last stored.
 func (svc *Service) currentStats() (current, stored SiteStats, err error) {
-	members, err := svc.members.All()
-	if err != nil {
+	members, errMembers := svc.members.All()
+	all, err := svc.readOrders()
+	if err := errors.Join(errMembers, err); err != nil {
 		return current, stored, err
 	}
 	stored, _, err = svc.stats.Get(svc.cfg.Site, siteStatsKey)
@@ -83,7 +84,7 @@ func (svc *Service) currentStats() (current, stored SiteStats, err error) {
 	err = errors.Join(err, agentlessErr)
 	rows := slices.Clone(agentless)
 	for _, m := range members {
-		rows = append(rows, rowOf(m, svc.statusOf(m)))
+		rows = append(rows, all.rowOf(m, svc.statusOf(m)))
 	}
 	var scores []int
 	for _, summary := range rows {
@@ -177,7 +178,7 @@ func (l *leaderMonitor) alertSilentHosts() error {
 	var newlySilent []*Member
 	silent := map[string]bool{}
 	for _, m := range members {
-		if stateOf(m, l.statusOf(m)) == Silent {
+		if s := l.statusOf(m); m.RevokeReason == "" && !s.LastSeen.IsZero() && s.isSilent() {
 			silent[m.ID] = true
 			if !l.alerted[m.ID] {
 				newlySilent = append(newlySilent, m)

@@ -42,6 +42,8 @@ type Status struct {
 	Condition       protocol.Condition `json:"condition"`
 	Outcomes        []protocol.Outcome `json:"outcomes,omitempty"`
 	UnansweredSince time.Time          `json:"ordered,omitzero"` // since when an isolation order has gone unanswered
+	// Machines holds those that have used the host's key lately, in the sequence of their last check-ins.
+	Machines []machine `json:"machines,omitempty"`
 	// total file changes that are not due to a software package
 	Changes int     `json:"changes,omitempty"`
 	Trend   []Point `json:"trend,omitempty"`
@@ -86,13 +88,6 @@ func (svc *Service) processReport(
 	old, now := svc.statusOf(host), time.Now()
 	s := new(*old)
 	s.RemoteAddress, s.Condition = from.String(), r.Condition
-	// Record a new outcome, and drop the outcomes of orders that no longer apply.
-	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
-		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
-		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
-			return !hostPolicy.isCurrentOrder(host, o.Order)
-		})
-	}
 	// Evaluate the findings again if there are new ones, or if any of these has changed: the site's policy, the host's
 	// address, or the actions that the host's owner allows (Condition.Allows).
 	if r.Findings != nil || s.EvaluatedRevision != hostPolicy.revision || s.RemoteAddress != old.RemoteAddress ||
@@ -113,14 +108,26 @@ func (svc *Service) processReport(
 		// Trend is the history of that score.
 		s.Trend = extendTrend(s.Trend, now, s.costs(host).score())
 	}
+	s.noteMachine(old, r.Run, CheckInInterval(len(hostPolicy.members)))
+	// Record a new outcome, and drop the outcomes of orders that no longer apply.
+	if o := r.Outcome; o != nil && s.outcome(o.Order) == nil {
+		s.Outcomes = slices.Concat(s.Outcomes, []protocol.Outcome{{Order: o.Order, Error: o.Error, At: now}})
+		s.Outcomes = slices.DeleteFunc(s.Outcomes, func(o protocol.Outcome) bool {
+			return !hostPolicy.isCurrentOrder(host, s, o.Order)
+		})
+	}
+	machines := s.listMachines()
+	wanted := hostPolicy.orders.findIsolation(host, machines[len(machines)-1])
+	s.noteIsolation(r.Isolation, wanted)
 	s.UnansweredSince = time.Time{}
-	if host.Isolation.isActive() && s.outcome(host.Isolation.orderID()) == nil {
+	if wanted.isActive() && s.outcome(wanted.orderID()) == nil {
 		s.UnansweredSince = cmp.Or(old.UnansweredSince, now)
 	}
 	// Save the status if it has changed, or has not been saved for a while. A trial host gets an update before the
-	// other hosts do. Save it at every check-in, because the site's leader waits for it and may be another node.
+	// other hosts do. Save it at every check-in, because the site's leader waits for it and may be another node. Other
+	// nodes likewise wait for the first check-in after a release.
 	needsSave := !reflect.DeepEqual(s, old) || now.Sub(s.SavedAt) >= idleWriteInterval ||
-		hostPolicy.isTrialHost(host.ID)
+		hostPolicy.isTrialHost(host.ID) || wanted != nil && s.SavedAt.Before(wanted.Since)
 	s.LastSeen = now
 	svc.raiseAlerts(hostPolicy, host, old, s)
 	svc.mu.Lock()
@@ -139,10 +146,11 @@ func (svc *Service) processReport(
 func (svc *Service) raiseAlerts(hostPolicy *policy, host *Member, old, s *Status) {
 	// IsolationLost means that the host has answered an active isolation order but is not isolated. The order therefore
 	// has an outcome.
-	if stateOf(host, s) == IsolationLost && stateOf(host, old) != IsolationLost {
+	state := hostPolicy.orders.stateOf(host, s)
+	if state.name == IsolationLost && hostPolicy.orders.stateOf(host, old).name != IsolationLost {
 		svc.raise(host.ID, s, "isolation-lost", "", severityIsolationLost,
 			"should be isolated and is not: "+
-				cmp.Or(s.outcome(host.Isolation.orderID()).Error, "the isolation was ended at the host"),
+				cmp.Or(s.outcome(state.wanted.orderID()).Error, "the isolation was ended at the host"),
 			"应被隔离，但隔离未生效或已在本机解除")
 	}
 	if s.ignoresIsolation() && !old.ignoresIsolation() {

@@ -396,3 +396,23 @@ func TestALiftNamesTheListOfTheCounty(t *testing.T) {
 		city.wantOutput("enforce list", "101.33.20.8", stays)
 	})
 }
+
+func TestAnIsolationEntersTheListOfWorkWhenASiblingClaimsItsHost(t *testing.T) {
+	bubble(t, func(s *sim) {
+		s.firewallCapacity = 100
+		city := s.add("440100", "n1", "")
+		county, sibling := city.child("440106"), city.child("440111")
+		blockOnMachines(county, sibling)
+		const victim = "10.111.0.5"
+		county.raiseAlert(alertcodec.Known{}.Label(newCheckIn(netip.MustParseAddr(victim), evidence.Conclusive)))
+		county.awaitOutput("compromised list", "", victim)
+		county.wantOutput("response isolate", victim+" --reason test", "in force")
+
+		county.wantOutput("capture home", "10.106.0.0/16")
+		sibling.wantOutput("capture home", "10.111.0.0/16")
+		for _, n := range []*simNode{county, city} {
+			n.awaitOutput("duty list", "", "The isolation of "+victim+" has not been lifted")
+		}
+		city.wantOutput("duty list", "", "the host belongs to")
+	})
+}

@@ -144,11 +144,12 @@ func (s *Service) Extend(ctx context.Context, by blockstate.Person, r ChangeRequ
 	if err != nil {
 		return OrderResult{}, err
 	}
+	s.spareAgentOrders(ctx, &found, r.Duration)
 	for _, o := range found.wider {
 		found.notices = append(found.notices,
 			fmt.Sprintf("order %s is for %s and all sites below it, and can only be extended as a whole", o.ID, o.Site))
 	}
-	isDirect := func(o *orders.Order) bool { return o.Device != "" }
+	isDirect := func(o *orders.Order) bool { return o.Device != "" && o.Agent() == "" }
 	standing := slices.DeleteFunc(slices.Clone(found.orders), isDirect)
 	if len(standing) == 0 {
 		return s.extendDirect(ctx, by, &r, a, &found)
@@ -209,6 +210,7 @@ func (s *Service) Lift(ctx context.Context, by blockstate.Person, r ChangeReques
 	if err != nil {
 		return OrderResult{}, err
 	}
+	s.spareAgentOrders(ctx, &found, 0)
 	change := orders.Change{Verb: orders.Lift, By: by, Reason: r.Reason}
 	reduced, err := s.removeParts(ctx, change, &found)
 	if err == nil {

@@ -59,7 +59,7 @@ func (a *Account) hasTarget(o *orders.Order, target string) bool {
 	case o.Action != blockstate.Isolate:
 		p := netrange.ParseUnmapped(target)
 		return p.IsValid() && len(o.Intersect(p)) > 0
-	case slices.Contains(a.service.listAddresses(o), target):
+	case slices.Contains(a.service.listAddresses(o), target), strings.EqualFold(o.Agent(), target):
 		return true
 	}
 	name := hostmap.FullName(o.Target)

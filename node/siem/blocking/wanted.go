@@ -162,6 +162,8 @@ func (s *Service) listAddresses(o *orders.Order) []string {
 	switch {
 	case o.Action == orders.Suppress:
 		return []string{}
+	case o.Agent() != "":
+		return s.listAgentAddresses(o)
 	case o.Action == blockstate.Block, o.Device != "":
 		return o.Targets()
 	case o.Site == s.cfg.Site:

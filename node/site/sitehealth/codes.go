@@ -86,6 +86,7 @@ const (
 	ObservationsNearLimit Code = "shelves.near_limit"
 	ObservationsRefused   Code = "shelves.refused"
 	TwoCopies             Code = "clones.running"
+	HostKeyShared         Code = HostKeys + ".shared"
 	CertificateEnded      Code = "certificate.ended"
 	CertificateEnds       Code = "certificate.ends"
 )

@@ -79,6 +79,8 @@ var formats = map[Code]string{
 	MemoryJobsRefused: "%d jobs, such as the analysis of a file, were refused or stopped to keep the probe's memory limit: " +
 		"raise limits.memory",
 
+	HostKeyShared: "hosts whose key several machines use: %d, such as %s from %s",
+
 	BlockListPartial:    "block list %s of %s is in force only in part: %v",
 	OrdersFailed:        "orders that are not in force: %d, such as that on %s: %v",
 	OrdersNearLimit:     "this site has given %d of at most %d orders: lift some, or issue a block list",

@@ -68,6 +68,10 @@ var remedies = map[string]api.Wording{
 		ZH: "放通区县到省级节点的端口；未授权的，在省级执行 fengsui topology backup 站点代码 --direct",
 		EN: "let the county reach the province's port; authorise it with fengsui topology backup CODE --direct",
 	},
+	HostKeys: {
+		ZH: "用 fengsui host list 查看地址；在每台克隆机上停止代理、清空其数据目录，再以各自的名称重新接入",
+		EN: "see the addresses with fengsui host list; on each clone, stop the agent, empty its data directory and enrol it under its own name",
+	},
 	Tokens: {
 		ZH: "请令牌所有者创建同名的新令牌并更新调用程序，或吊销不再使用的令牌",
 		EN: "have its owner make a new token of the same name for the program, or revoke it",

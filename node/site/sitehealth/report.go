@@ -26,6 +26,7 @@ const (
 	NodeSilent = "node_silent"
 	Settings   = "settings"
 	Orders     = "orders"
+	HostKeys   = "host keys"
 
 	Policies        = "policies"
 	PoliciesOverdue = "policies_overdue"

@@ -55,6 +55,7 @@ var titles = map[string]api.Wording{
 	DirectRoute:        {ZH: "越级直报链路不可用", EN: "no working direct route"},
 	RuleAge:            {ZH: "规则时效", EN: "age of the rules"},
 	Tokens:             {ZH: "API 令牌到期", EN: "an API token ends"},
+	HostKeys:           {ZH: "多台机器共用一个代理密钥", EN: "machines share an agent's key"},
 	"storage":          {ZH: "存储节点异常", EN: "storage nodes"},
 	"damage":           {ZH: "数据文件损坏或丢失", EN: "damaged or missing files"},
 	"copies":           {ZH: "日志副本", EN: "copies"},

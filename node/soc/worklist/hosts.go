@@ -119,6 +119,38 @@ func (s *State) listUndos() (items []WorkItem) {
 	return items
 }
 
+// StrayIsolation is an isolation whose site lists no such host, so that no host's page leads to it.
+type StrayIsolation struct {
+	blockstate.Effect
+	// Owner is the other site that claims the address, if there is one.
+	Owner identity.Site
+}
+
+func (s *State) listIsolations() (items []WorkItem) {
+	for i := range s.Isolations {
+		e := &s.Isolations[i]
+		item := WorkItem{
+			Kind: KindIsolation, ID: e.Target, Since: e.Since,
+			Title:  formatText("%s 的隔离尚未解除", "The isolation of %s has not been lifted", e.Target),
+			Orders: []WorkOrder{{Action: blockstate.Isolate, Outcome: e.Outcome}},
+			Next:   Text{ZH: "不再需要时解除隔离", EN: "lift it if it is no longer needed"},
+			rank:   rankCase,
+		}
+		reason := Text{ZH: "该主机不在本级的失陷主机中", EN: "its site does not list the host as compromised"}
+		switch {
+		case e.Owner != "":
+			reason = formatText("该主机属于%s", "the host belongs to %s", s.nameSite(e.Owner))
+		case len(e.By) == 0:
+			reason = Text{ZH: "没有人员下达过这条指令", EN: "no person is known to have ordered it"}
+		default:
+			item.rank = rankLater
+		}
+		item.Detail = joinParts(s.nameOtherSite(e.Site), reason)
+		items = append(items, item)
+	}
+	return items
+}
+
 func (s *State) listIntrusions() (items []WorkItem) {
 	for i := range s.Intrusions {
 		c := &s.Intrusions[i]

@@ -45,6 +45,7 @@ const (
 	KindRollout   Kind = "rollout"
 	KindFault     Kind = "fault"
 	KindUndo      Kind = "undo"
+	KindIsolation Kind = "isolation"
 )
 
 // rank orders the items. Within a rank, the earliest deadline comes first.
@@ -64,7 +65,7 @@ const (
 
 // WorkItem is one piece of work. Its texts name sites by their names.
 type WorkItem struct {
-	Kind Kind   `json:"kind" enum:"host,intrusion,incident,warning,ticket,alerts,report,joining,rollout,fault,undo"`
+	Kind Kind   `json:"kind" enum:"host,intrusion,incident,warning,ticket,alerts,report,joining,rollout,fault,undo,isolation"`
 	ID   string `json:"id" doc:"of the host, intrusion, case, report, site, policy or cause; empty for several tickets"`
 
 	IsUrgent bool `json:"urgent,omitempty"`
@@ -133,6 +134,7 @@ type State struct {
 	MoreHosts  int
 	Intrusions []compromise.Campaign
 	Undos      []Undo
+	Isolations []StrayIsolation
 	Cases      []cases.Row // the open ones
 	Alerts     []triage.Untaken
 	Reports    []report.Entry
@@ -158,7 +160,7 @@ type State struct {
 
 // Build returns the list of work.
 func Build(s *State) WorkList {
-	all := slices.Concat(s.listIntrusions(), s.listHosts(), s.listUndos(), s.listCases(), s.listAlerts(),
+	all := slices.Concat(s.listIntrusions(), s.listHosts(), s.listUndos(), s.listIsolations(), s.listCases(), s.listAlerts(),
 		s.listDecisions(), s.listFaults())
 	slices.SortStableFunc(all, func(a, b WorkItem) int {
 		return cmp.Or(cmp.Compare(a.rank, b.rank), timeutil.Compare(a.Due, b.Due))

@@ -83,6 +83,16 @@ type Report struct {
 	Sample         *Sample              `json:"sample,omitempty"`
 	Outcome        *Outcome             `json:"outcome,omitempty"`
 	NextKey        gmcrypto.Fingerprint `json:"next_key,omitzero"`
+	// Run is a random text that the agent chooses at its start. It tells apart machines that share one key.
+	Run string `json:"run,omitempty"`
+	// Isolation is set while the host is isolated.
+	Isolation *Isolation `json:"isolation,omitempty"`
+}
+
+// Isolation is the isolation that a host has. It depends on no clock of the host.
+type Isolation struct {
+	Decided time.Time     `json:"decided"` // as in the Order that began it
+	Left    time.Duration `json:"left"`    // until the kernel ends it
 }
 
 // Sample is a program that has appeared on the host, sent for analysis.

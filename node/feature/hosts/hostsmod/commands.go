@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/analyze/document/uservalue"
+	"fengsui/federation/task"
 	"fengsui/node/api"
 	"fengsui/node/feature/agent/baseline"
 	"fengsui/node/feature/hosts"
@@ -95,8 +96,9 @@ func hostCommands() []command.Command {
 			"From its next check-in it can reach only this site's nodes and the allowed networks. Its kernel ends the isolation on time, after 7 days at most.\n\n"+
 				"    fengsui host isolate web01 --reason 'web shell' --allow 10.20.0.5", isolateHost),
 		hostCommand("release", "HOST", "end a host's isolation",
-			"Without a link to the site, run on the host itself: fengsui agent release.\n\n    fengsui host release web01",
-			withArg(onHost(ReleaseHost))),
+			"It waits for the host's agent to confirm, and fails if that does not. Without a link to the site, run on the host itself: "+
+				"fengsui agent release.\n\n    fengsui host release web01",
+			withArg(releaseHost)),
 		hostCommand("revoke", "HOST --reason TEXT [--yes]", "revoke a host's enrolment",
 			"Its key becomes invalid, and it gets no more orders.\n\n    fengsui host revoke web01 --reason 'taken over'",
 			revokeHost),
@@ -219,15 +221,28 @@ func listHosts(f *command.Flags) hostAction {
 			rows = append(rows, page.Rows...)
 			more = len(rows) < page.Total
 		}
+		for i := range rows {
+			warnOfHost(f, &rows[i])
+		}
 		// "lacks" counts the missing updates, and "in use" those of them that fix a vulnerability in a running program.
 		return command.PrintAll(f, rows, []string{
-			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "system…",
+			"host", "address", "state", "score", "lacks", "in use", "fails", "changed", "isolated until", "system…",
 		}, func(r hosts.Row) []any {
 			return []any{
-				r.Name, r.Address, command.Word(r.State), optionalCell(r.Score, r.Scored),
-				r.MissingUpdates, r.InUse, r.FailedChecks, r.UnreviewedChanges, r.OS,
+				r.Name, cmp.Or(strings.Join(r.Clones, ","), r.Address), command.Word(r.State), optionalCell(r.Score, r.Scored),
+				r.MissingUpdates, r.InUse, r.FailedChecks, r.UnreviewedChanges, command.FormatTime(r.IsolatedUntil), r.OS,
 			}
 		})
+	}
+}
+
+// warnOfHost prints what is wrong with a host's key or its isolation.
+func warnOfHost(f *command.Flags, r *hosts.Row) {
+	if r.Clones != nil {
+		f.Notef("several machines use the key of %s, from %s: enrol each anew\n", r.Name, strings.Join(r.Clones, ", "))
+	}
+	if r.Forgotten {
+		f.Notef("the site has no order for the isolation of %s, as after a restore: fengsui host release ends it\n", r.Name)
 	}
 }
 
@@ -240,6 +255,7 @@ func showHost(f *command.Flags) hostAction {
 		if *f.JSON {
 			return command.PrintJSON(f.Env.Stdout, h)
 		}
+		warnOfHost(f, &h.Row)
 		// lines alternates labels and values. h.Revoked is the reason for a revocation, if any. "allows" lists the
 		// actions that the host's owner permits. "hears" is the agent's source of process and connection events.
 		lines := []any{
@@ -264,6 +280,9 @@ func showHost(f *command.Flags) hostAction {
 		}
 		if i := h.Isolation; i != nil {
 			addLine("isolation", "until %s: %s", command.FormatTime(i.Until), i.Reason)
+		}
+		if !h.IsolatedUntil.IsZero() {
+			addLine("isolated until", "%s", command.FormatTime(h.IsolatedUntil))
 		}
 		for _, fault := range h.Agent.Faults {
 			addLine("cannot", "%s", f.Env.Message(fault))
@@ -347,6 +366,31 @@ func isolateHost(f *command.Flags) hostAction {
 			return err
 		}
 		return IsolateHost.Do(ctx, c, hostBodyInput[HostIsolate]{Host: f.Args[0], Body: r})
+	}
+}
+
+// releaseHost lifts a host's isolation, and waits until its agent has confirmed that.
+func releaseHost(ctx context.Context, c *api.Client, host string) error {
+	if err := ReleaseHost.Do(ctx, c, HostInput{Host: host}); err != nil {
+		return err
+	}
+	overview, err := HostOverview.Call(ctx, c, api.NoInput{})
+	if err != nil {
+		return err
+	}
+	for deadline := time.Now().Add(2*overview.CheckInInterval + 30*time.Second); ; {
+		h, err := Host.Call(ctx, c, HostInput{Host: host})
+		switch {
+		case err != nil:
+			return err
+		case h.State == hosts.Online, h.State == hosts.Waiting:
+			return nil
+		case h.State == hosts.Silent, h.State == hosts.Revoked, time.Now().After(deadline):
+			return fmt.Errorf("the release is ordered, but the agent of %s has not confirmed it: "+
+				"see fengsui host show, or run fengsui agent release on the host", h.Name)
+		case !task.Sleep(ctx, 500*time.Millisecond):
+			return ctx.Err()
+		}
 	}
 }
 

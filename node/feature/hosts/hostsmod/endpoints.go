@@ -51,6 +51,8 @@ var ReleaseHost = api.Endpoint[HostInput, struct{}]{
 	Approval: user.ApprovePolicies,
 	Need:     user.RightIssue,
 	Summary:  "Let an isolated host back",
+
+	Description: "The host's state is releasing until its agent has confirmed it.",
 }
 
 // AcceptHostChanges accepts the file changes of a host that the user has reviewed. The request carries the number of

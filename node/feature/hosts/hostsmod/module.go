@@ -6,9 +6,11 @@ import (
 	"context"
 	"net/netip"
 	"slices"
+	"strings"
 	"time"
 
 	"fengsui/federation/link"
+	"fengsui/internal/ability"
 	"fengsui/node/api"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/feature/assets/assetsmod"
@@ -20,8 +22,12 @@ import (
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/module"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/blocking"
+	"fengsui/node/siem/blocking/blockingmod"
+	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/site/mesh"
+	"fengsui/node/site/sitehealth"
 	"fengsui/node/site/tree"
 	"fengsui/node/soc/compromise/verdictmod"
 )
@@ -33,6 +39,7 @@ type Module struct {
 	mesh      *mesh.Mesh
 	tree      *tree.Tree
 	collector *collectormod.Module
+	blocks    *blockingmod.Module
 	assets    *assetsmod.Module
 	vulns     *vulnmgmtmod.Module
 	files     *filescanmod.Module
@@ -44,13 +51,14 @@ type Module struct {
 
 // New returns the module, not yet open.
 func New(
-	mesh *mesh.Mesh, tree *tree.Tree, collector *collectormod.Module,
+	mesh *mesh.Mesh, tree *tree.Tree, collector *collectormod.Module, blocks *blockingmod.Module,
 	assets *assetsmod.Module, vulns *vulnmgmtmod.Module, files *filescanmod.Module, compromised *verdictmod.Module,
 ) *Module {
 	return &Module{
 		mesh:      mesh,
 		tree:      tree,
 		collector: collector,
+		blocks:    blocks,
 		assets:    assets,
 		vulns:     vulns,
 		files:     files,
@@ -75,6 +83,10 @@ func (m *Module) open(h *module.Host) (err error) {
 		Authority:    m.Cred,       // provides the site's signing key and certificates
 		Jobs:         m.Jobs,
 		Raise:        m.Alerts.Raise,
+		Orders:       m.blocks.Orders,
+		LiftHold:     m.liftHold,
+		OnIsolated:   m.blocks.Service.Refresh,
+		HasOldNodes:  func() bool { return !m.mesh.SiteLevel().Can(ability.OrderAgents) },
 		// A survey is the result of examining a host for vulnerabilities. A sighting is an observation of a machine,
 		// for the asset inventory.
 		AddSurvey:    m.vulns.Survey,
@@ -109,6 +121,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		return err
 	}
 	m.BackupFiles = append(m.BackupFiles, m.backupFiles)
+	m.Health.AddProblems(sitehealth.HostKeys, m.checkHostKeys)
 	m.mesh.Link.Handle(link.KindHost, func(ctx context.Context, s *link.Stream) {
 		// The stream's remote address is the source address of the agent's packets.
 		from, _ := netip.ParseAddrPort(s.RemoteAddr().String())
@@ -150,7 +163,25 @@ func (m *Module) open(h *module.Host) (err error) {
 	return nil
 }
 
-func (m *Module) routes(r *api.Router) { hostRoutes(r, m.Service) }
+// liftHold implements [hosts.Config.LiftHold].
+func (m *Module) liftHold(ctx context.Context, address string) error {
+	request := blocking.ChangeRequest{Target: address, Site: m.Site, Action: blockstate.Isolate}
+	_, err := m.blocks.Service.Lift(ctx, m.blocks.IdentifyCaller(ctx), request)
+	if err == nil || api.CodeOf(err) == api.CodeNotFound {
+		return nil
+	}
+	return err
+}
+
+func (m *Module) checkHostKeys(context.Context) []telemetry.Problem {
+	clones, _ := m.Service.ListClones() // an unreadable ledger has its own check
+	if len(clones) == 0 {
+		return nil
+	}
+	return sitehealth.HostKeyShared.Degraded(len(clones), clones[0].Host, strings.Join(clones[0].Addresses, ", "))
+}
+
+func (m *Module) routes(r *api.Router) { hostRoutes(r, m.Service, m.blocks.IdentifyCaller) }
 
 // commands returns the module's CLI commands. The number is their position in the help text.
 func commands() []command.Command { return command.WithOrder(380, hostCommands()...) }

@@ -9,6 +9,7 @@ import (
 	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/feature/hosts"
+	"fengsui/node/siem/blocking/blockstate"
 )
 
 const (
@@ -92,7 +93,7 @@ func handleNoResult[I any, D api.Declaration[I, struct{}]](
 	})
 }
 
-func hostRoutes(router *api.Router, svc *hosts.Service) {
+func hostRoutes(router *api.Router, svc *hosts.Service, identifyCaller func(context.Context) blockstate.Person) {
 	api.HandleStored(router, "hosts", HostOverview,
 		func(context.Context, *api.NoInput) (hosts.Overview, error) { return svc.Overview() })
 	api.HandleStored(router, "hosts", Hosts,
@@ -101,10 +102,7 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 		func(_ context.Context, in *HostInput) (*hosts.Host, error) { return svc.Host(in.Host) })
 	handleNoResult(router, IsolateHost,
 		func(ctx context.Context, in *hostBodyInput[HostIsolate]) error {
-			isolation := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason, By: "(operator)"}
-			if session := api.CallerOf(ctx).Session; session != nil {
-				isolation.By = session.Account.Name
-			}
+			isolation := hosts.Isolation{Until: time.Now().Add(in.Body.Duration), Reason: in.Body.Reason, By: identifyCaller(ctx).Name}
 			for _, text := range in.Body.Allow {
 				p := netrange.Parse(text)
 				if !p.IsValid() {
@@ -115,7 +113,9 @@ func hostRoutes(router *api.Router, svc *hosts.Service) {
 			return svc.Isolate(ctx, in.Host, isolation)
 		})
 	handleNoResult(router, ReleaseHost,
-		func(ctx context.Context, in *HostInput) error { return svc.Release(ctx, in.Host) })
+		func(ctx context.Context, in *HostInput) error {
+			return svc.Release(ctx, in.Host, identifyCaller(ctx).Name)
+		})
 	handleNoResult(router, AcceptHostChanges,
 		func(ctx context.Context, in *hostBodyInput[HostAccept]) error {
 			return svc.AcceptChanges(ctx, in.Host, in.Body.TotalChanges)

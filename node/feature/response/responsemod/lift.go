@@ -29,15 +29,18 @@ func (m *Module) liftDirect(
 	}
 	agents, err := m.hosts.Service.ListPlaces(nil)
 	for _, p := range agents {
-		isByPerson := p.By.Name != ""
-		if !isByPerson || p.Target != target && !strings.EqualFold(p.Name, target) {
+		if p.Target != target && !strings.EqualFold(p.Name, target) {
+			continue
+		}
+		// Any other isolation ends with its order.
+		if host, err := m.hosts.Service.Host(p.Name); err != nil || !host.Forgotten {
 			continue
 		}
 		if !api.CallerOf(ctx).HasRight(hostsmod.ReleaseHost.Need) {
 			notices = append(notices, fmt.Sprintf("%s was isolated through its agent, which a security administrator must undo", p.Name))
 			continue
 		}
-		if err := m.hosts.Service.Release(ctx, p.Name); err != nil {
+		if err := m.hosts.Service.Release(ctx, p.Name, lift.By.Name); err != nil {
 			return nil, nil, err
 		}
 		lifted = append(lifted, blockstate.Effect{Site: m.Site, Target: p.Target, Action: blockstate.Isolate, Until: p.Until})

@@ -64,6 +64,9 @@ type Terms struct {
 	Confirmed bool          `json:"confirmed,omitempty" doc:"it applies even if the address is the site's own"`
 	// Device is set if the order was given straight to a device. It then has the ID of that device's order.
 	Device string `json:"device,omitempty" doc:"the only device that carries it out"`
+	// Only an order of [IsolateByAgent] has these two.
+	Allow  string `json:"allow,omitempty" doc:"the networks that the host may still reach, with spaces between them"`
+	Pinned bool   `json:"pinned,omitempty" doc:"of several machines with one agent's key, it means only the one at the target"`
 	// Cause names no host, because every site of the scope reads it. The target tells which hosts it is about.
 	Cause string `json:"cause,omitempty" doc:"verdict: it rests on the verdicts of hosts that have used its target; plan: a rule gave it"`
 }

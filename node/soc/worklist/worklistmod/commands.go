@@ -87,6 +87,8 @@ func findCommand(item *worklist.WorkItem) string {
 		return "fengsui compromised show " + item.ID
 	case worklist.KindUndo:
 		return "fengsui compromised act false " + item.ID + " --undo"
+	case worklist.KindIsolation:
+		return "fengsui enforce list " + item.ID
 	case worklist.KindIntrusion:
 		return "fengsui compromised campaigns " + item.ID
 	case worklist.KindIncident, worklist.KindWarning, worklist.KindTicket, worklist.KindReport:

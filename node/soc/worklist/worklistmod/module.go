@@ -2,11 +2,13 @@
 package worklistmod
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
 
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/module"
@@ -105,6 +107,7 @@ func (m *Module) listWork(ctx context.Context, in *WorkInput) (worklist.WorkList
 	}{
 		{worklist.KindHost, user.RightAlerts, true, m.readHosts},
 		{worklist.KindIntrusion, user.RightAlerts, true, m.readIntrusions},
+		{worklist.KindIsolation, user.RightAlerts, true, m.readIsolations},
 		{worklist.KindTicket, user.RightCases, true, m.readCases},
 		{worklist.KindWarning, user.RightCases, true, m.readReplies},
 		{worklist.KindAlerts, user.RightAlerts, true, m.readAlerts},
@@ -159,6 +162,34 @@ func (m *Module) readIntrusions(_ context.Context, scope triage.Scope, state *wo
 	}
 	state.Intrusions = intrusions
 	state.FindBlock = func(address string) blockstate.Outcome { return m.sumUpBlocks(account, scope, address) }
+	return nil
+}
+
+func (m *Module) readIsolations(_ context.Context, scope triage.Scope, state *worklist.State) error {
+	all, err := m.blocks.Service.Isolations()
+	if err != nil {
+		return err
+	}
+	for _, e := range all {
+		if !scope.Covers(&m.tree.Lineage, e.Site) {
+			continue
+		}
+		listed, err := m.hosts.Service.FindHosts(e.Target)
+		if err != nil {
+			return err
+		}
+		if slices.ContainsFunc(listed, func(h compromise.Host) bool { return h.Site == e.Site }) {
+			continue
+		}
+		stray := worklist.StrayIsolation{Effect: *e}
+		if owner := m.hosts.FindOwner(netrange.ParseUnmapped(e.Target).Addr()); owner != e.Site {
+			stray.Owner = owner
+		}
+		state.Isolations = append(state.Isolations, stray)
+	}
+	slices.SortFunc(state.Isolations, func(a, b worklist.StrayIsolation) int {
+		return cmp.Or(cmp.Compare(a.Site, b.Site), cmp.Compare(a.Target, b.Target))
+	})
 	return nil
 }
 

@@ -18,15 +18,19 @@ const { t } = useI18n()
 const { run, error } = useAction()
 const pendingAction = ref<'isolate' | 'revoke' | 'remove'>()
 /** `allow` lists the addresses and networks that the host may still reach while it is isolated. */
-const form = reactive({ reason: '', hours: 4, allow: '' })
+const form = reactive({ reason: '', hours: 4, allow: '', machine: '' })
 /** `agent.allows` lists the actions that the host's owner permits. */
 const mayIsolate = computed(() => props.host.agent.allows?.includes('isolate'))
 const params = { path: { host: props.host.name } }
 const isolation = () => ({ reason: form.reason, for_ns: form.hours * 60 * minuteNs, allow: splitItems(form.allow) })
+/** Of several machines with one key, only one is isolated at a time, by its address. */
+const machineParams = () => (props.host.clones ? { path: { host: form.machine } } : params)
 // If an isolation awaits a second person's approval, `handlePendingApproval` shows a notice instead of an error.
 const calls = {
   isolate: () =>
-    unwrap(client.POST('/api/v1/hosts/{host}/isolation', { params, body: isolation() })).catch(handlePendingApproval),
+    unwrap(client.POST('/api/v1/hosts/{host}/isolation', { params: machineParams(), body: isolation() })).catch(
+      handlePendingApproval,
+    ),
   release: () => unwrap(client.DELETE('/api/v1/hosts/{host}/isolation', { params })),
   revoke: () => unwrap(client.POST('/api/v1/hosts/{host}/revoke', { params, body: { reason: form.reason } })),
   remove: () => unwrap(client.DELETE('/api/v1/hosts/{host}', { params })),
@@ -46,12 +50,12 @@ async function performAction(what: keyof typeof calls) {
     <button class="button" @click="pendingAction = 'remove'">{{ t('hosts.remove') }}</button>
   </p>
   <p v-else class="inline">
-    <button v-if="host.isolation" class="button main" @click="performAction('release')">
+    <button v-if="host.isolation || host.agent.isolated" class="button main" @click="performAction('release')">
       {{ t('hosts.release') }}
     </button>
     <button
       class="button"
-      :class="{ main: !host.isolation && mayIsolate }"
+      :class="{ main: !host.isolation && !host.agent.isolated && mayIsolate }"
       :disabled="!mayIsolate"
       @click="pendingAction = 'isolate'"
     >
@@ -75,6 +79,12 @@ async function performAction(what: keyof typeof calls) {
       <input v-model="form.reason" maxlength="500" required />
     </label>
     <template v-if="pendingAction === 'isolate'">
+      <label v-if="host.clones" class="labelled">
+        {{ t('hosts.machine') }}
+        <select v-model="form.machine" required>
+          <option v-for="address in host.clones" :key="address">{{ address }}</option>
+        </select>
+      </label>
       <label class="labelled">
         {{ t('hosts.hours') }}
         <input v-model.number="form.hours" type="number" min="1" max="168" required />

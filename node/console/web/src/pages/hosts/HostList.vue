@@ -84,7 +84,8 @@ const columns = computed(() => [
   >
     <td>
       <button>{{ h.name }}</button>
-      <p class="note">{{ h.address }}</p>
+      <p v-if="h.clones" class="note bad">{{ t('hosts.clones', { addresses: h.clones.join(', ') }) }}</p>
+      <p v-else class="note">{{ h.address }}</p>
     </td>
     <td>
       {{ h.os }}

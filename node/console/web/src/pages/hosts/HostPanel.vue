@@ -100,6 +100,11 @@ const acceptChanges = (counted: number) =>
           {{ t('hosts.until', { at: formatDateTime(host.isolation.until), reason: host.isolation.reason }) }}
         </span>
       </p>
+      <p v-if="host.isolated_until" class="note">
+        {{ t('hosts.held_until', { at: formatDateTime(host.isolated_until) }) }}
+      </p>
+      <p v-if="host.forgotten" class="warn">{{ t('hosts.forgotten') }}</p>
+      <p v-if="host.clones" class="bad">{{ t('hosts.clones', { addresses: host.clones.join(', ') }) }}</p>
       <p v-if="host.isolation?.allow" class="note">{{ t('hosts.allow') }} {{ host.isolation.allow.join(', ') }}</p>
       <p v-for="subject in host.unknown" :key="subject" class="note">{{ t(`hosts.unknown.${subject}`) }}</p>
       <HostActions

@@ -27,6 +27,7 @@ const pagesByCause: Record<string, ActionPage> = {
   capture: sensors,
   direct_route: sites,
   enforcement: blocking,
+  'host keys': { path: '/watch/hosts', right: 'alerts', verb: 'hosts', isLocal: true },
   inputs: sensors,
   key_refused: sites,
   no_notification: { path: '/admin/notify', right: 'system', verb: 'channels', isLocal: true },

@@ -24,6 +24,8 @@ export function findItemPage({ kind, id, sites = [] }: WorkItem): RouteLocationR
     case 'host':
     case 'undo':
       return hostLink(id)
+    case 'isolation':
+      return { path: '/incidents/linkage', query: { action: 'isolate', target: id } }
     case 'intrusion':
       return campaignLink(id)
     case 'alerts':

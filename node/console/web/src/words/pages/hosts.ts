@@ -131,6 +131,13 @@ export default {
     hours: ['时长（小时）', 'Duration (hours)'],
     allow: ['仍可通信的地址', 'Allowed addresses'],
     until: ['至 {at}：{reason}', 'until {at}: {reason}'],
+    held_until: ['代理报告：隔离至 {at}', 'The agent reports an isolation until {at}'],
+    forgotten: [
+      '本级没有这次隔离的指令，可能是从备份恢复所致。不再需要时请解除。',
+      'The site has no order for this isolation, as after a restore. Release the host if it is no longer needed.',
+    ],
+    clones: ['多台机器共用此密钥：{addresses}', 'Several machines use this key: {addresses}'],
+    machine: ['要隔离的机器', 'Machine to isolate'],
     score_breakdown: [
       '100 − 更新 {updates} − 基线 {baseline} − 文件 {files} − 失联 {silence}',
       '100 − updates {updates} − baseline {baseline} − files {files} − offline {silence}',

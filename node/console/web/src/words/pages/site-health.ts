@@ -47,6 +47,7 @@ export default {
         sites: ['查看站点', 'View sites'],
         system: ['系统状态', 'System status'],
         tokens: ['查看令牌', 'View tokens'],
+        hosts: ['查看主机', 'View hosts'],
         updates: ['更新规则', 'Update rules'],
         users: ['查看用户', 'View users'],
       },
@@ -121,6 +122,7 @@ export default {
           'Give all nodes of the site the same setting, and restart the changed ones',
         ],
         tokens: ['在到期前更换令牌', 'Replace the token before it expires'],
+        host_keys: ['让每台克隆机以各自的名称重新接入', 'Enrol each clone again under its own name'],
         other: [
           '查看原因，并按该站点的自检建议处理',
           'See the cause, and follow the advice of the checks at that site',

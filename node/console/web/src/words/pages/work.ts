@@ -28,6 +28,7 @@ export default {
       rollout: ['策略', 'Policy'],
       fault: ['平台', 'Platform'],
       undo: ['误报', 'False positive'],
+      isolation: ['隔离', 'Isolation'],
     },
     action: {
       isolate: ['隔离', 'Isolate'],
