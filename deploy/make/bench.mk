@@ -150,6 +150,9 @@ bench-who-else: ## the time from one county's verdict until a province of 122 co
 bench-notice: ## the time from the act on a notice with 50 indicators until its reply is complete for 122 counties (BENCH_COUNTIES); it needs about 12 GB
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkReplyToANotice$$' -benchtime 1x -timeout 30m ./node/internal/integration
 
+bench-notice-county: ## the time in which one county with 184 days and ten million events (BENCH_EVENTS) answers a notice with 50 indicators
+	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkCountyAnswersANotice$$' -benchtime 1x -timeout 30m ./node/internal/integration
+
 bench-watch: ## the time from one county's verdict until all of 122 counties (FENGSUI_WATCH_COUNTIES) watch for its server; it needs about 12 GB
 	$(AS_SHIPPED) -run '^$$' -bench '^BenchmarkAllCountiesWatch$$' -benchtime 1x -timeout 30m ./node/internal/integration
 

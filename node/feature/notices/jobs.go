@@ -11,7 +11,6 @@ import (
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/infra/background"
 	"fengsui/node/soc/cases"
 )
@@ -268,7 +267,7 @@ func (s *schedule) isPastDue(now time.Time) bool {
 // that are half due, so that they come to share their searches.
 func (f *follower) searchAgain(ctx context.Context, sites []api.TopologySite) (err error) {
 	now := time.Now()
-	var past, recent []*record
+	var whole, recent []*record
 	isRecentDue := false
 	for _, number := range slices.Sorted(maps.Keys(f.schedules)) {
 		s := f.schedules[number]
@@ -278,13 +277,13 @@ func (f *follower) searchAgain(ctx context.Context, sites []api.TopologySite) (e
 		interval := min(max(now.Sub(s.record.decision.At)/ageDivisor, minRecentInterval), maxRecentInterval)
 		switch {
 		case s.isPastDue(now):
-			past = append(past, s.record)
+			whole = append(whole, s.record)
 		case now.Sub(s.recentAt) >= interval/2:
 			recent = append(recent, s.record)
 			isRecentDue = isRecentDue || now.Sub(s.recentAt) >= interval
 		}
 	}
-	for _, b := range formBatches(past) {
+	for _, b := range formBatches(whole) {
 		for i, results := range f.searchPast(ctx, b, b.newRequest("subtree", treeDeadline), sites) {
 			err = errors.Join(err, f.storePast(ctx, f.schedules[b[i].Number], now, results))
 		}
@@ -311,19 +310,13 @@ func (f *follower) storePast(ctx context.Context, s *schedule, began time.Time, 
 }
 
 // storeRecent has a site searched in full if it has not answered, or has a new gap.
-func (f *follower) storeRecent(
-	ctx context.Context, s *schedule, began time.Time, found map[identity.Site]*prevalence.SiteSightings,
-) error {
+func (f *follower) storeRecent(ctx context.Context, s *schedule, began time.Time, results []result) error {
 	s.recentAt = began
-	var results []result
-	for _, site := range slices.Sorted(maps.Keys(found)) {
-		at := found[site]
-		results = append(results, result{
-			Decision: s.record.decision.At, Site: site, Hits: at.Sightings, IsLowerBound: at.IsLowerBound,
-		})
-		if !at.IsFinal || s.record.findSite(site).answer.lacksAny(at.Omissions) {
-			s.addRetry(site)
+	for i, found := range results {
+		if !found.Answer.isFinal() || s.record.findSite(found.Site).answer.lacksAny(found.Answer.Omissions) {
+			s.addRetry(found.Site)
 		}
+		results[i].Answer = nil
 	}
 	return f.storeOrReread(ctx, s, results)
 }
@@ -360,7 +353,7 @@ func (f *follower) retrySite(ctx context.Context, s *schedule, site api.Topology
 	alone := batch{s.record}
 	results := f.searchPast(ctx, alone, alone.newRequest(site.Site+"!", siteDeadline), []api.TopologySite{site})[0]
 	switch {
-	case len(results) == 0 || !results[0].Answer.isFinal():
+	case !results[0].Answer.isFinal():
 		next.dueAt = time.Now().Add(next.backoff.Next())
 	case next.hasAnswered:
 		delete(s.retries, code)

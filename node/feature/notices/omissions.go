@@ -7,37 +7,37 @@ import (
 	"time"
 
 	"fengsui/node/api"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/infra/beijing"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
 // maxOmissions limits those of one site that have expired there, and that the record still names.
 const maxOmissions = 32
 
-func isSameOmission(a, b prevalence.Omission) bool { return DescribeOmission(a) == DescribeOmission(b) }
+func isSameOmission(a, b past.Omission) bool { return DescribeOmission(a) == DescribeOmission(b) }
 
-func overlaps(a, b prevalence.Omission) bool {
+func overlaps(a, b past.Omission) bool {
 	return a.Store == b.Store && a.Digest == b.Digest && !a.From.After(b.Until) && !b.From.After(a.Until)
 }
 
 // lacksAny reports whether an answer, which may be nil, knows nothing of one of the omissions.
-func (a *answer) lacksAny(omissions []prevalence.Omission) bool {
-	return slices.ContainsFunc(omissions, func(o prevalence.Omission) bool {
-		return a == nil || !slices.ContainsFunc(a.Omissions, func(known prevalence.Omission) bool { return overlaps(known, o) })
+func (a *answer) lacksAny(omissions []past.Omission) bool {
+	return slices.ContainsFunc(omissions, func(o past.Omission) bool {
+		return a == nil || !slices.ContainsFunc(a.Omissions, func(known past.Omission) bool { return overlaps(known, o) })
 	})
 }
 
 // followOmissions returns the answer's omissions, and the known ones that the site no longer names because their days
 // have expired. Any other that it no longer names has been restored and searched.
-func (a *answer) followOmissions(known []prevalence.Omission) (omissions []prevalence.Omission) {
+func (a *answer) followOmissions(known []past.Omission) (omissions []past.Omission) {
 	for _, o := range known {
 		held := a.Traffic
 		if o.Store == logsql.Logs {
 			held = a.Logs
 		}
 		hasExpired := len(held) == 0 || beijing.Format(o.Until, time.DateOnly) < held[0].From
-		if hasExpired && a.lacksAny([]prevalence.Omission{o}) && len(omissions) < maxOmissions {
+		if hasExpired && a.lacksAny([]past.Omission{o}) && len(omissions) < maxOmissions {
 			omissions = append(omissions, o)
 		}
 	}
@@ -46,11 +46,11 @@ func (a *answer) followOmissions(known []prevalence.Omission) (omissions []preva
 
 // lacksDigest reports whether the site holds files for which it has not computed a kind of digest.
 func (s Site) lacksDigest(kind string) bool {
-	return slices.ContainsFunc(s.Omissions, func(o prevalence.Omission) bool { return o.Digest != "" && o.Digest == kind })
+	return slices.ContainsFunc(s.Omissions, func(o past.Omission) bool { return o.Digest != "" && o.Digest == kind })
 }
 
 // DescribeOmission returns what a site could not search, in the words of the reply and of commands.
-func DescribeOmission(o prevalence.Omission) api.Wording {
+func DescribeOmission(o past.Omission) api.Wording {
 	from, until := beijing.FormatMinute(o.From, ""), beijing.FormatMinute(o.Until.Add(time.Minute-1), "")
 	if o.Digest != "" {
 		name := strings.Replace(strings.ToUpper(o.Digest), "SHA", "SHA-", 1)

@@ -194,7 +194,7 @@ func (svc *Service) describeValues(r *record) ([]Value, error) {
 }
 
 func (g Guard) describe(c notice.Candidate) Value {
-	v := Value{Candidate: c, CanSearch: prevalence.CanSearch(c)}
+	v := Value{Candidate: c, CanSearch: canSearch(c)}
 	if c.Reason != "" {
 		v.Why = api.Wording{ZH: c.Reason.Chinese(), EN: c.Reason.English()}
 	}

@@ -13,9 +13,9 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/auth/user/signature"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/past"
 )
 
 // maxEntryBytes leaves space for the event that holds an entry.
@@ -91,9 +91,9 @@ type result struct {
 	Decision time.Time     `json:"decision"`
 	Site     identity.Site `json:"site"`
 	// Answer is nil if the result only adds hits.
-	Answer       *answer               `json:"answer,omitempty"`
-	Hits         []prevalence.Sighting `json:"hits,omitempty"`
-	IsLowerBound bool                  `json:"lower_bound,omitempty"`
+	Answer       *answer    `json:"answer,omitempty"`
+	Hits         []Sighting `json:"hits,omitempty"`
+	IsLowerBound bool       `json:"lower_bound,omitempty"`
 }
 
 // extent says how far a site was searched.
@@ -115,7 +115,7 @@ type answer struct {
 	Traffic []DayRange `json:"traffic,omitempty"`
 	Logs    []DayRange `json:"logs,omitempty"`
 	// Omissions is set if they are the only reason for which the extent is inPart.
-	Omissions []prevalence.Omission `json:"omissions,omitempty"`
+	Omissions []past.Omission `json:"omissions,omitempty"`
 }
 
 // isFinal reports whether the site has searched all that it holds. The answer may be nil.
@@ -129,7 +129,7 @@ func (a *answer) rank() int {
 }
 
 // setOmissions sets the extent of a final answer.
-func (a *answer) setOmissions(omissions []prevalence.Omission) {
+func (a *answer) setOmissions(omissions []past.Omission) {
 	a.Omissions = omissions
 	a.Extent = inFull
 	if len(omissions) > 0 {
@@ -188,7 +188,7 @@ type record struct {
 
 type siteRecord struct {
 	answer       *answer
-	hits         []prevalence.Sighting
+	hits         []Sighting
 	isLowerBound bool
 }
 
@@ -257,7 +257,7 @@ func (r *record) findSite(code identity.Site) *siteRecord {
 	return r.sites[code]
 }
 
-func (s *siteRecord) findHit(hit prevalence.Sighting) *prevalence.Sighting {
+func (s *siteRecord) findHit(hit Sighting) *Sighting {
 	for i, known := range s.hits {
 		isSameHost := known.Address == hit.Address && known.Name == hit.Name
 		if isSameHost && known.Value == hit.Value && known.IsInbound == hit.IsInbound {
@@ -268,14 +268,14 @@ func (s *siteRecord) findHit(hit prevalence.Sighting) *prevalence.Sighting {
 }
 
 // namesMore reports whether a hit says better than a known one, which may be nil, what the host has met.
-func (r *record) namesMore(known *prevalence.Sighting, hit prevalence.Sighting) bool {
+func (r *record) namesMore(known *Sighting, hit Sighting) bool {
 	if known == nil || hit.Met == "" || hit.Met == known.Met {
 		return false
 	}
 	return known.Met == "" || hit.Value < len(r.values) && hit.Met == r.values[hit.Value].Value
 }
 
-func (s *siteRecord) addHit(hit prevalence.Sighting, namesMore bool) {
+func (s *siteRecord) addHit(hit Sighting, namesMore bool) {
 	known := s.findHit(hit)
 	if known == nil {
 		s.hits = append(s.hits, hit)
@@ -289,8 +289,8 @@ func (s *siteRecord) addHit(hit prevalence.Sighting, namesMore bool) {
 }
 
 // listHits returns the hits of a site on the values that are ticked now.
-func (r *record) listHits(code identity.Site) []prevalence.Sighting {
-	return slices.DeleteFunc(slices.Clone(r.findSite(code).hits), func(hit prevalence.Sighting) bool {
+func (r *record) listHits(code identity.Site) []Sighting {
+	return slices.DeleteFunc(slices.Clone(r.findSite(code).hits), func(hit Sighting) bool {
 		return r.decision == nil || !slices.Contains(r.decision.Ticked, hit.Value)
 	})
 }
@@ -302,7 +302,7 @@ func (r *record) listSearchedValues() map[int]notice.Candidate {
 		return values
 	}
 	for _, i := range r.decision.Ticked {
-		if i < len(r.values) && prevalence.CanSearch(r.values[i]) {
+		if i < len(r.values) && canSearch(r.values[i]) {
 			values[i] = r.values[i]
 		}
 	}

@@ -2,16 +2,17 @@ package notices
 
 import (
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"fengsui/analyze/intel/notice"
-	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/api"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -25,12 +26,19 @@ const (
 	minRepeatInterval = day
 )
 
-func listCodes(sites []api.TopologySite) (codes []identity.Site) {
-	for _, site := range sites {
-		codes = append(codes, identity.Site(site.Site))
-	}
-	return codes
+// Sighting says that a host has met a value of a notice. It has no host and no times if the events name no host.
+type Sighting struct {
+	Value     int       `json:"value" doc:"its index among the values of the notice"`
+	Address   string    `json:"address,omitempty"`
+	Name      string    `json:"name,omitempty"`
+	IsInbound bool      `json:"inbound,omitempty" doc:"the connection came from the notice's address"`
+	First     time.Time `json:"first,omitzero"`
+	Last      time.Time `json:"last,omitzero"`
+
+	Met string `json:"met,omitempty" doc:"for a link or a value with a port: that, or its server and the ports used"`
 }
+
+func canSearch(c notice.Candidate) bool { return slices.ContainsFunc(c.Observables(), past.CanSearch) }
 
 // batch holds notices that one search serves.
 type batch []*record
@@ -58,82 +66,74 @@ func formBatches(records []*record) (batches []batch) {
 	return batches
 }
 
-func (b batch) newRequest(scope string, deadline time.Duration) prevalence.Request {
-	return prevalence.Request{Scope: scope, Since: b[0].decision.Since, Deadline: deadline, InAnyCase: true}
-}
-
-func (b batch) listValues() (lists []map[int]notice.Candidate) {
+func (b batch) newRequest(scope string, deadline time.Duration) past.Request {
+	request := past.Request{Purpose: past.ForNotice, Scope: scope, Since: b[0].decision.Since, Deadline: deadline, InAnyCase: true}
 	for _, r := range b {
-		lists = append(lists, r.listSearchedValues())
+		values := r.listSearchedValues()
+		for _, i := range slices.Sorted(maps.Keys(values)) {
+			request.Values = append(request.Values, values[i].Observables()...)
+		}
 	}
-	return lists
+	return request
 }
 
-// searchPast searches all days of the latest decisions at the sites in the request's scope. It returns the results of
-// each notice.
-func (svc *Service) searchPast(ctx context.Context, b batch, request prevalence.Request, sites []api.TopologySite) [][]result {
-	// The days are read first, so that the search covers every day that the reply names.
-	answers := svc.askForDays(ctx, request, sites)
-	var found []map[identity.Site]*prevalence.SiteSightings
-	if slices.ContainsFunc(answers, func(a answer) bool { return a.Extent != refused }) {
-		found = prevalence.FindSightings(ctx, svc.cfg.Query, request, b.listValues(), listCodes(sites))
-	}
+// searchPast runs a request of the batch at the sites in its scope, and returns the results of each notice. No result
+// exists before all days have been asked for.
+func (svc *Service) searchPast(ctx context.Context, b batch, request past.Request, sites []api.TopologySite) [][]result {
+	began := time.Now().UTC()
+	found := past.Search(ctx, svc.cfg.Query, request)
 	results := make([][]result, len(b))
 	for n, r := range b {
-		for i, a := range answers {
-			at := result{Decision: r.decision.At, Site: identity.Site(sites[i].Site), Answer: &a}
-			if found != nil {
-				at.addSightings(found[n][at.Site])
-			}
+		for _, site := range sites {
+			at := r.readResult(found, site)
+			at.Answer.At = began
 			results[n] = append(results[n], at)
 		}
 	}
 	return results
 }
 
-func (at *result) addSightings(found *prevalence.SiteSightings) {
-	at.Hits, at.IsLowerBound = found.Sightings, found.IsLowerBound
-	switch {
-	case at.Answer.Extent != inFull:
-	case found.IsFinal:
-		at.Answer.setOmissions(found.Omissions)
-	default:
-		at.Answer.Extent = inPart
-	}
-}
-
-// askForDays returns the days that each site holds, or nothing if ctx has ended.
-func (svc *Service) askForDays(ctx context.Context, request prevalence.Request, sites []api.TopologySite) (answers []answer) {
-	began := time.Now().UTC()
-	var traffic, logs *holdings
-	task.Each(ctx, []func(){
-		func() { traffic = findHoldings(ctx, svc.cfg.Query, logsql.Events, request) },
-		func() { logs = findHoldings(ctx, svc.cfg.Query, logsql.Logs, request) },
-	}, func(_ context.Context, find func()) { find() })
-	if traffic == nil || logs == nil { // ctx has ended
-		return nil
-	}
-	extents := slices.Concat(traffic.extents, logs.extents)
-	for _, site := range sites {
-		code := identity.Site(site.Site)
-		a := answer{At: began, Extent: findExtent(code, extents)}
-		a.Traffic, a.Logs = joinDays(traffic.days[code]), joinDays(logs.days[code])
-		// Neither a link of files nor another vendor's platform answers such queries.
-		if site.Limits.ByFiles || site.ThirdParty {
-			a = answer{At: began, Extent: refused}
+// readResult returns what a search has found of the notice's values at a site.
+func (r *record) readResult(found *past.Result, site api.TopologySite) result {
+	at := result{Decision: r.decision.At, Site: identity.Site(site.Site)}
+	var keys []fact.Key
+	values := r.listSearchedValues()
+	for _, i := range slices.Sorted(maps.Keys(values)) {
+		for _, value := range values[i].Observables() {
+			keys = append(keys, past.ListKeys(value)...)
+			finding := found.Find(at.Site, value)
+			at.IsLowerBound = at.IsLowerBound || finding.IsLowerBound
+			for _, h := range finding.Hits {
+				at.Hits = append(at.Hits, Sighting{
+					Value: i, Address: h.Address, Name: h.Name, IsInbound: h.IsInbound, First: h.First, Last: h.Last, Met: h.Value,
+				})
+			}
 		}
-		answers = append(answers, a)
 	}
-	return answers
+	coverage := found.Cover(at.Site, keys...)
+	at.Answer = &answer{
+		Traffic: joinDates(found.ListDays(at.Site, logsql.Events)), Logs: joinDates(found.ListDays(at.Site, logsql.Logs)),
+	}
+	switch {
+	// Neither a link of files nor another vendor's platform answers such queries.
+	case site.Limits.ByFiles, site.ThirdParty, !coverage.IsReached && coverage.HasRefused:
+		at.Answer = &answer{Extent: refused}
+	case !coverage.IsReached:
+		at.Answer.Extent = notAnswered
+	case coverage.Gap.IsOpen() || coverage.IsMasked:
+		at.Answer.Extent = inPart
+	default:
+		at.Answer.setOmissions(coverage.Omissions)
+	}
+	return at
 }
 
-// searchRecent looks for new hits in the whole tree. It returns the answers for each notice.
-func (svc *Service) searchRecent(
-	ctx context.Context, b batch, sites []api.TopologySite,
-) []map[identity.Site]*prevalence.SiteSightings {
+// searchRecent looks for new hits in the whole tree. The answers in its results cover only the last days.
+func (svc *Service) searchRecent(ctx context.Context, b batch, sites []api.TopologySite) [][]result {
 	request := b.newRequest("subtree", treeDeadline)
+	request.Purpose = past.ForNewHits
 	request.Since = timeutil.Later(request.Since, time.Now().Add(-recentWindow))
-	return prevalence.FindSightings(ctx, svc.cfg.Query, request, b.listValues(), listCodes(sites))
+	return svc.searchPast(ctx, b, request, sites)
 }
 
 // storeResults adds what is new to the record, and to r.
@@ -174,7 +174,7 @@ func (r *record) keepNews(found *result, tickets []cases.Row) bool {
 	for _, hit := range r.listHits(found.Site) {
 		counts[hit.IsInbound]++
 	}
-	var hits []prevalence.Sighting
+	var hits []Sighting
 	for _, hit := range found.Hits {
 		hit.Address, hit.Name = cleanLine(hit.Address, 64), cleanLine(hit.Name, 255)
 		switch known := site.findHit(hit); {
@@ -194,7 +194,7 @@ func (r *record) keepNews(found *result, tickets []cases.Row) bool {
 }
 
 // isRepeated reports whether a host has called out again much later, or after its site has answered for it.
-func isRepeated(site identity.Site, known, hit prevalence.Sighting, tickets []cases.Row) bool {
+func isRepeated(site identity.Site, known, hit Sighting, tickets []cases.Row) bool {
 	caller := host{Site: site, Address: hit.Address, Name: hit.Name}
 	_, given := caller.findTicket(tickets)
 	isAnsweredBetween := !given.Answered.IsZero() && !given.Answered.Before(known.Last) && given.Answered.Before(hit.Last)

@@ -128,3 +128,35 @@ func TestAHitNamesWhatTheHostHasMet(t *testing.T) {
 		})
 	}
 }
+
+func TestASiteIsNotClearUntilItsOldestMonthIsSearched(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		for _, age := range []time.Duration{0, 45 * day, 180 * day} {
+			s.connect(countyA, age, "10.1.1.7", ordinary)
+			s.connect(countyB, age, "10.2.1.7", ordinary)
+		}
+		s.connect(countyC, 0, "10.3.1.7", controller)
+		var starts []time.Time
+		s.editAnswer = func(r api.QueryRequest, result *api.QueryResult) {
+			if !strings.Contains(r.Expr, "destination.ip:in") || r.Store != logsql.Logs {
+				return
+			}
+			if r.Scope == "subtree" {
+				starts = append(starts, r.Since)
+			}
+			for i, site := range result.Sites {
+				if time.Since(r.Since) > 100*day && site.Site != countyB.String() && site.Status == "answered" {
+					result.Sites[i].Status = "late"
+				}
+			}
+		}
+		number := s.handle(shortNotice, ActRequest{})
+		s.checkCounties(number, "partial 0 0, clear 0 0, found 1 1")
+		if len(starts) != 3 || !slices.IsSortedFunc(starts, func(a, b time.Time) int { return b.Compare(a) }) {
+			t.Errorf("got queries since %v, want the three months with events, the newest first", starts)
+		}
+		s.editAnswer = nil
+		s.runFor(time.Minute)
+		s.checkCounties(number, "clear 0 0, clear 0 0, found 1 1")
+	})
+}

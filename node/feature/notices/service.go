@@ -10,12 +10,12 @@ import (
 	"fengsui/analyze/intel/notice"
 	"fengsui/node/api"
 	"fengsui/node/auth/user/signature"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/feature/vulnmgmt"
 	"fengsui/node/siem/blocking"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/past"
 )
 
 const day = 24 * time.Hour
@@ -59,7 +59,7 @@ type Config struct {
 	Cases *cases.Engine
 	// ListSites lists this site and those below.
 	ListSites   func() ([]api.TopologySite, error)
-	Query       prevalence.QueryFunc
+	Query       past.QueryFunc
 	LoadOptions func() notice.Options
 	LoadGuard   func() (Guard, error)
 	GiveOrder   func(context.Context, blockstate.Person, blocking.OrderRequest) (blocking.OrderResult, error)

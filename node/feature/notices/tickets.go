@@ -12,7 +12,6 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/soc/cases"
 )
@@ -34,13 +33,13 @@ const (
 // host is a machine with its hits. It has neither an address nor a name if the events name none.
 type host struct {
 	cases.CampaignHost
-	hits []prevalence.Sighting
+	hits []Sighting
 }
 
 func (h *host) isUnknown() bool { return h.Address == "" && h.Name == "" }
 
 func (h *host) hasCalledOut() bool {
-	return slices.ContainsFunc(h.hits, func(hit prevalence.Sighting) bool { return !hit.IsInbound })
+	return slices.ContainsFunc(h.hits, func(hit Sighting) bool { return !hit.IsInbound })
 }
 
 // label returns the host's name in a Chinese text.
@@ -58,11 +57,11 @@ func (h *host) labelAt(hit prevalence.Sighting) string {
 }
 
 // groupByHost returns the hosts of a site, those that have called out first.
-func groupByHost(site identity.Site, hits []prevalence.Sighting) (hosts []*host) {
+func groupByHost(site identity.Site, hits []Sighting) (hosts []*host) {
 	// A hit with both an address and a name joins those that have only one.
-	rank := func(hit prevalence.Sighting) int { return min(len(hit.Address), 1) + min(len(hit.Name), 1) }
+	rank := func(hit Sighting) int { return min(len(hit.Address), 1) + min(len(hit.Name), 1) }
 	hits = slices.Clone(hits)
-	slices.SortStableFunc(hits, func(a, b prevalence.Sighting) int { return cmp.Compare(rank(b), rank(a)) })
+	slices.SortStableFunc(hits, func(a, b Sighting) int { return cmp.Compare(rank(b), rank(a)) })
 	for _, hit := range hits {
 		seen := &host{CampaignHost: cases.CampaignHost{Site: site, Address: hit.Address, Name: hit.Name}}
 		i := slices.IndexFunc(hosts, func(h *host) bool { return h.IsSame(seen.CampaignHost) || h.isUnknown() && seen.isUnknown() })
@@ -134,7 +133,7 @@ func (h *host) needsTicket(tickets []cases.Row) bool {
 	}
 	// The tickets of release 0.7.0 name no evidence.
 	isNew := func(evidence string) bool { return given.Evidence != nil && !slices.Contains(given.Evidence, evidence) }
-	isLater := func(hit prevalence.Sighting) bool {
+	isLater := func(hit Sighting) bool {
 		return !hit.IsInbound && !given.Answered.IsZero() && hit.Last.After(given.Answered)
 	}
 	return slices.ContainsFunc(h.toCaseHost().Evidence, isNew) || slices.ContainsFunc(h.hits, isLater)
@@ -250,7 +249,7 @@ func (r *record) draftTicket(site identity.Site, hosts []*host) cases.OpenReques
 }
 
 // listValues returns the values of some hits, each once and shortened.
-func (r *record) listValues(hits []prevalence.Sighting) (values []string) {
+func (r *record) listValues(hits []Sighting) (values []string) {
 	for _, hit := range hits {
 		if value := cleanLine(cmp.Or(hit.Met, r.values[hit.Value].Value), 80); !slices.Contains(values, value) {
 			values = append(values, value)
@@ -266,7 +265,7 @@ func (r *record) describeHosts(hosts []*host) string {
 		hits := h.hits
 		format := "遭到 %s 的访问"
 		if h.hasCalledOut() {
-			hits = slices.DeleteFunc(slices.Clone(hits), func(hit prevalence.Sighting) bool { return hit.IsInbound })
+			hits = slices.DeleteFunc(slices.Clone(hits), func(hit Sighting) bool { return hit.IsInbound })
 			format = "命中 %s"
 		}
 		values := r.listValues(hits)
@@ -274,7 +273,7 @@ func (r *record) describeHosts(hosts []*host) string {
 		if len(values) > maxValuesPerLine {
 			what += fmt.Sprintf(" 等 %d 项", len(values))
 		}
-		first := slices.MinFunc(hits, func(a, b prevalence.Sighting) int { return a.First.Compare(b.First) }).First
+		first := slices.MinFunc(hits, func(a, b Sighting) int { return a.First.Compare(b.First) }).First
 		since := ""
 		if !first.IsZero() {
 			since = beijing.FormatMinute(first, "") + " 起，"

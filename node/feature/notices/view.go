@@ -10,9 +10,9 @@ import (
 
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/past"
 )
 
 // View is the record of a notice, with the present state of all that came of it.
@@ -70,19 +70,19 @@ const (
 
 // Site says what a site has found and done.
 type Site struct {
-	Site         identity.Site         `json:"site"`
-	Name         string                `json:"name"`
-	State        State                 `json:"state" enum:"found,clear,no_data,partial,waiting,not_searched"`
-	IsWhole      bool                  `json:"whole" doc:"all that it holds was searched"`
-	Traffic      []DayRange            `json:"traffic,omitempty" doc:"the days of which it holds traffic"`
-	Logs         []DayRange            `json:"logs,omitempty"`
-	Days         int                   `json:"days" doc:"of which it holds traffic or logs"`
-	Omissions    []prevalence.Omission `json:"omissions,omitempty" doc:"what it cannot search, however often it is asked"`
-	Hosts        int                   `json:"hosts"`
-	IsLowerBound bool                  `json:"lower_bound,omitempty" doc:"it has more hits than are listed"`
-	Hits         []prevalence.Sighting `json:"hits,omitempty"`
-	Block        *blockstate.Outcome   `json:"block,omitempty" doc:"of the notice's orders that have not ended"`
-	Tickets      []Ticket              `json:"tickets,omitempty" doc:"the oldest first"`
+	Site         identity.Site       `json:"site"`
+	Name         string              `json:"name"`
+	State        State               `json:"state" enum:"found,clear,no_data,partial,waiting,not_searched"`
+	IsWhole      bool                `json:"whole" doc:"all that it holds was searched"`
+	Traffic      []DayRange          `json:"traffic,omitempty" doc:"the days of which it holds traffic"`
+	Logs         []DayRange          `json:"logs,omitempty"`
+	Days         int                 `json:"days" doc:"of which it holds traffic or logs"`
+	Omissions    []past.Omission     `json:"omissions,omitempty" doc:"what it cannot search, however often it is asked"`
+	Hosts        int                 `json:"hosts"`
+	IsLowerBound bool                `json:"lower_bound,omitempty" doc:"it has more hits than are listed"`
+	Hits         []Sighting          `json:"hits,omitempty"`
+	Block        *blockstate.Outcome `json:"block,omitempty" doc:"of the notice's orders that have not ended"`
+	Tickets      []Ticket            `json:"tickets,omitempty" doc:"the oldest first"`
 
 	Outcomes        []HostResult `json:"outcomes,omitempty" doc:"of each host with a hit"`
 	SkippedNetworks []string     `json:"skipped_networks,omitempty" doc:"that its device does not block"`

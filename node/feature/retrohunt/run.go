@@ -3,24 +3,21 @@ package retrohunt
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
-	"net/netip"
 	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"fengsui/analyze/intel/threat"
 	"fengsui/capture/event"
-	"fengsui/gmcrypto/identity"
 	"fengsui/internal/chinatime"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
-	"fengsui/node/feature/retrohunt/prevalence"
-	"fengsui/node/infra/beijing"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/siem/searchrule"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -33,7 +30,6 @@ const (
 	maxCandidates = 20_000
 	maxSearches   = 32
 	maxSamples    = 10
-	maxSiteHosts  = 100
 	pageRows      = 1000
 	queryTimeout  = 15 * time.Second
 	runTimeout    = 45 * time.Second // no further query is begun after it
@@ -51,6 +47,8 @@ const (
 // Querier searches the sites with the rights of the context's caller.
 type Querier interface {
 	Query(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
+	// QueryStatistics is for the queries that follow from one that Query has audited.
+	QueryStatistics(ctx context.Context, r api.QueryRequest) (api.QueryResult, error)
 }
 
 // Search finds the candidates in one store.
@@ -64,13 +62,11 @@ var classes = map[string]event.Class{"events": event.ClassTraffic, "logs": event
 
 // Target is what a run looks for.
 type Target struct {
-	Searches []Search
-	fields   []string // the stored fields that its rules test
-	kind     string   // of the indicator; "" for rules
+	Searches  []Search
+	fields    []string          // the stored fields that its rules test
+	indicator threat.Observable // zero for rules
 	// newMatcher returns a matcher for the events of one node. It calls hit with the time of each finding.
 	newMatcher func(hit func(at time.Time)) matcher
-	// findHost, if set, returns the address and the name of the host that a matching event concerns.
-	findHost func(*event.Event) (netip.Addr, string)
 }
 
 // matcher checks events in the order of their times.
@@ -83,7 +79,7 @@ type matcher interface {
 
 // HuntRange selects the sites and the time to search.
 type HuntRange struct {
-	Since time.Time `json:"since,omitzero" doc:"at most 366 days before until, which is the default for an indicator; for a rule, 7"`
+	Since time.Time `json:"since,omitzero" doc:"at most 366 days before until; absent: 7 for a rule, and all that is kept for an indicator"`
 	Until time.Time `json:"until,omitzero" doc:"absent: now"`
 	Scope string    `json:"scope,omitempty" maxLength:"16" doc:"as in a query; absent: subtree"`
 }
@@ -123,7 +119,7 @@ type RetroHunt struct {
 	Searches []Search    `json:"searches" doc:"they find every event that may match"`
 	Deferred []string    `json:"deferred,omitempty" doc:"the ids of the deferred queries that wait for missing sites"`
 
-	Hosts []fact.HostMatch `json:"hosts,omitempty" doc:"that have met an indicator; up to 100 of each site, the earliest first"`
+	Hosts []fact.HostMatch `json:"hosts,omitempty" doc:"that have met an indicator or its server; the earliest 100 of each site"`
 
 	Warnings []api.QueryWarning `json:"warnings,omitempty" doc:"about fields of the rule that no event in the period has"`
 }
@@ -135,11 +131,19 @@ type candidate struct {
 	class event.Class
 }
 
+func newCandidate(store string, row api.Event) candidate {
+	at, _ := time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes only this format
+	return candidate{row: row, at: at, class: classes[store]}
+}
+
 // siteRun holds the progress at one site.
 type siteRun struct {
 	SiteHits
-	counts []uint64 // the number of candidates, by search
-	hosts  []fact.HostMatch
+	counts      []uint64 // the number of candidates, by search
+	hasTimedOut bool     // while it counted them
+	// These are known for an indicator.
+	hosts   []fact.HostMatch
+	lastHit time.Time
 }
 
 // recordAnswer keeps the first reason for which the site's answers are incomplete.
@@ -149,25 +153,11 @@ func (s *siteRun) recordAnswer(answer api.SiteAnswer) {
 	}
 }
 
-// addHost must be called in the order of time.
-func (s *siteRun) addHost(address netip.Addr, name string, at time.Time) {
-	host := fact.HostMatch{Site: identity.Site(s.Site), Name: name, First: at, Last: at}
-	if address.IsValid() {
-		host.Address = address.String()
-	}
-	i := slices.IndexFunc(s.hosts, func(known fact.HostMatch) bool {
-		if known.Name != "" && name != "" {
-			return known.Name == name
-		}
-		return known.Address != "" && known.Address == host.Address
-	})
-	switch {
-	case i >= 0:
-		s.hosts[i].Address = cmp.Or(s.hosts[i].Address, host.Address)
-		s.hosts[i].Name = cmp.Or(s.hosts[i].Name, name)
-		s.hosts[i].Last = at
-	case (address.IsValid() || name != "") && len(s.hosts) < maxSiteHosts:
-		s.hosts = append(s.hosts, host)
+func (s *siteRun) setHits(byDay map[string]uint64) {
+	s.Hits = 0
+	for _, date := range slices.Sorted(maps.Keys(byDay)) {
+		s.Hits += int(byDay[date])
+		s.Days = append(s.Days, DayHits{Day: date, Hits: int(byDay[date])})
 	}
 }
 
@@ -185,36 +175,25 @@ func Run(ctx context.Context, querier Querier, target Target, within HuntRange) 
 	if until.IsZero() {
 		until = time.Now()
 	}
-	since := within.Since
-	switch {
-	case !since.IsZero():
-	case target.kind != "": // the store's index finds an indicator quickly
-		since = until.Add(-maxPeriod)
-	default:
-		since = until.Add(-defaultPeriod)
-	}
+	since := cmp.Or(within.Since, until.Add(-defaultPeriod))
 	if !since.Before(until) || until.Sub(since) > maxPeriod {
 		return RetroHunt{}, api.Problemf(api.CodeBadRequest, "",
 			"the period must begin before it ends, and last up to 366 days")
 	}
-	r := run{querier: querier, target: target, stopAt: time.Now().Add(runTimeout)}
+	r := &run{querier: querier, target: target, stopAt: time.Now().Add(runTimeout)}
+	hunt := r.huntRules
+	if target.indicator.Kind != "" {
+		hunt = r.huntIndicator
+		since = cmp.Or(within.Since, until.Add(-past.MaxAge))
+	}
 	r.result = RetroHunt{
 		Since: since, Until: until, Complete: true, Sites: []SiteHits{}, Samples: []api.Event{}, Searches: target.Searches,
 	}
-	sites, err := r.countCandidates(ctx, cmp.Or(within.Scope, "subtree"))
+	sites, err := hunt(ctx, cmp.Or(within.Scope, "subtree"))
 	if err != nil {
 		return RetroHunt{}, err
 	}
-	if err := r.checkDigests(ctx, cmp.Or(within.Scope, "subtree"), sites); err != nil {
-		return RetroHunt{}, err
-	}
-	limit := shareLimit(sites)
 	for _, site := range sites {
-		candidates, err := r.fetchSite(ctx, site, limit)
-		if err != nil {
-			return RetroHunt{}, err
-		}
-		r.checkSite(site, candidates)
 		r.result.Hits += site.Hits
 		r.result.Complete = r.result.Complete && site.IsComplete()
 		r.result.Sites = append(r.result.Sites, site.SiteHits)
@@ -227,6 +206,23 @@ func Run(ctx context.Context, querier Querier, target Target, within HuntRange) 
 	}
 	r.result.Warnings = r.warnOfAbsentFields(ctx, cmp.Or(within.Scope, "subtree"))
 	return r.result, nil
+}
+
+// huntRules fetches the candidates of each site, and matches them.
+func (r *run) huntRules(ctx context.Context, scope string) ([]*siteRun, error) {
+	sites, err := r.countCandidates(ctx, r.target.Searches, scope)
+	if err != nil {
+		return nil, err
+	}
+	limit := shareLimit(sites)
+	for _, site := range sites {
+		candidates, err := r.fetchSite(ctx, site, limit)
+		if err != nil {
+			return nil, err
+		}
+		r.checkSite(site, candidates)
+	}
+	return sites, nil
 }
 
 // warnOfAbsentFields returns the warnings that a search for the target's fields gets. Fields that the samples have need
@@ -268,9 +264,9 @@ func (h RetroHunt) Request(search Search, scope string) api.QueryRequest {
 }
 
 // countCandidates asks all sites in the scope for their numbers of candidates.
-func (r *run) countCandidates(ctx context.Context, scope string) ([]*siteRun, error) {
+func (r *run) countCandidates(ctx context.Context, searches []Search, scope string) ([]*siteRun, error) {
 	byCode := map[string]*siteRun{}
-	for i, search := range r.target.Searches {
+	for i, search := range searches {
 		if time.Now().After(r.stopAt) {
 			return nil, api.Problemf(api.CodeIncomplete, "choose a shorter period, or fewer rules",
 				"the sites did not count their events in time")
@@ -284,36 +280,16 @@ func (r *run) countCandidates(ctx context.Context, scope string) ([]*siteRun, er
 		for _, answer := range result.Sites {
 			site := byCode[answer.Site]
 			if site == nil {
-				site = &siteRun{counts: make([]uint64, len(r.target.Searches))}
+				site = &siteRun{counts: make([]uint64, len(searches))}
 				site.Site, site.Status = answer.Site, statusAnswered
 				byCode[answer.Site] = site
 			}
 			site.recordAnswer(answer)
 			site.counts[i] = answer.Rows
+			site.hasTimedOut = site.hasTimedOut || answer.TimedOut && answer.Status == "partial"
 		}
 	}
 	return slices.SortedFunc(maps.Values(byCode), func(a, b *siteRun) int { return cmp.Compare(a.Site, b.Site) }), nil
-}
-
-// checkDigests makes the result of a site partial if it has not computed the kind of digest that is looked for.
-func (r *run) checkDigests(ctx context.Context, scope string, sites []*siteRun) error {
-	expr := prevalence.BuildDigestCheck(r.target.kind)
-	if expr == "" {
-		return nil
-	}
-	result, err := r.querier.Query(ctx, r.result.Request(Search{Store: logsql.Events, Expr: expr}, scope))
-	for _, answer := range result.Sites {
-		if answer.Rows > 0 && answer.Status == statusAnswered {
-			omission := prevalence.ReadDigestCheck(answer.Site, r.target.kind, result.Events)
-			answer.Status = "partial"
-			answer.Reason = fmt.Sprintf("the digest %s was not computed for files in traffic from %s to %s", r.target.kind,
-				beijing.FormatMinute(omission.From, "?"), beijing.FormatMinute(omission.Until, "?"))
-		}
-		if i := slices.IndexFunc(sites, func(site *siteRun) bool { return site.Site == answer.Site }); i >= 0 {
-			sites[i].recordAnswer(answer)
-		}
-	}
-	return err
 }
 
 // shareLimit returns the most candidates that one search may fetch from one site, so that all stay within
@@ -379,9 +355,9 @@ func (r *run) fetchSearch(
 		before := len(found)
 		var oldest time.Time
 		for _, row := range page.Events {
-			oldest, _ = time.Parse(time.RFC3339Nano, row["@timestamp"]) // the store writes only this format
 			id := strings.Join([]string{search.Store, row[event.Node.String()], row["event.sequence"], row["@timestamp"]}, " ")
-			found[id] = candidate{row: row, at: oldest, class: classes[search.Store]}
+			found[id] = newCandidate(search.Store, row)
+			oldest = found[id].at
 		}
 		if len(found) == before {
 			break
@@ -397,7 +373,7 @@ func (r *run) fetchSearch(
 
 // checkSite matches a site's candidates. Each node has its own matcher, because live correlations count by node too.
 func (r *run) checkSite(site *siteRun, candidates []candidate) {
-	hitsByDay := map[string]int{}
+	hitsByDay := map[string]uint64{}
 	countHit := func(at time.Time) {
 		site.Hits++
 		hitsByDay[at.In(chinatime.Zone()).Format(time.DateOnly)]++
@@ -417,18 +393,16 @@ func (r *run) checkSite(site *siteRun, candidates []candidate) {
 		}
 		if site.Hits > hitsBefore {
 			r.samples = append(r.samples, c)
-			if r.target.findHost != nil {
-				address, name := r.target.findHost(&e)
-				site.addHost(address, name, c.at)
-			}
 		}
 	}
 	for _, m := range matchers {
 		m.finish()
 	}
-	for _, date := range slices.Sorted(maps.Keys(hitsByDay)) {
-		site.Days = append(site.Days, DayHits{Day: date, Hits: hitsByDay[date]})
-	}
+	site.setHits(hitsByDay)
+	r.keepNewestSamples()
+}
+
+func (r *run) keepNewestSamples() {
 	slices.SortFunc(r.samples, func(a, b candidate) int { return compareCandidates(b, a) })
 	r.samples = slices.Clone(r.samples[:min(len(r.samples), maxSamples)])
 }

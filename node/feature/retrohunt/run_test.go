@@ -2,6 +2,7 @@ package retrohunt
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strconv"
@@ -14,6 +15,7 @@ import (
 	"fengsui/node/api"
 	offline "fengsui/node/siem/offline/sigma"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/storage/eventstore/groups"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -39,9 +41,12 @@ func (f *fakeTree) add(site string, at time.Time, pairs ...string) {
 	f.rows[site] = append(f.rows[site], row)
 }
 
-func (f *fakeTree) Query(_ context.Context, r api.QueryRequest) (result api.QueryResult, err error) {
-	expr, _, isGrouped := strings.Cut(r.Expr, " | stats ")
-	filter, err := logsql.ParseFilter(logsql.Expand(expr).Text, noon)
+func (f *fakeTree) Query(ctx context.Context, r api.QueryRequest) (result api.QueryResult, err error) {
+	expr, pipes := logsql.SplitPipes(logsql.Expand(r.Expr).Text)
+	filter, err := logsql.ParseFilter(expr, noon)
+	if pipes != nil && err == nil {
+		_, err = groups.ParsePlan(r.Expr)
+	}
 	if err != nil {
 		return result, err
 	}
@@ -62,16 +67,46 @@ func (f *fakeTree) Query(_ context.Context, r api.QueryRequest) (result api.Quer
 				continue
 			}
 			answer.Rows++
-			if isGrouped {
-				row = api.Event{"fengsui.node": row["fengsui.node"], "earliest": row["@timestamp"], "latest": row["@timestamp"]}
-			}
-			if !r.Count && len(result.Events) < min(r.Limit, f.pageRows) {
+			switch {
+			case r.Step > 0:
+				result.Steps = append(result.Steps, api.StepCount{At: e.When().Truncate(r.Step), Count: 1})
+			case pipes != nil, !r.Count && len(result.Events) < min(r.Limit, f.pageRows):
 				result.Events = append(result.Events, row)
 			}
 		}
 		result.Sites = append(result.Sites, answer)
 	}
-	return result, nil
+	if pipes != nil {
+		result.Events, err = runPipes(ctx, pipes, result.Events)
+	}
+	return result, err
+}
+
+func (f *fakeTree) QueryStatistics(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
+	return f.Query(ctx, r)
+}
+
+func runPipes(ctx context.Context, pipes []string, rows []api.Event) (results []api.Event, err error) {
+	for _, row := range rows {
+		input := logsql.Input{Columns: []string{"_time"}}
+		values := []string{row["@timestamp"]}
+		for field, value := range row {
+			input.Columns = append(input.Columns, field)
+			values = append(values, value)
+		}
+		input.Feed = func(add func([]string)) error {
+			add(values)
+			return nil
+		}
+		err = errors.Join(err, logsql.RunPipes(ctx, pipes, input, func(fields []logsql.NamedValue) {
+			group := api.Event{}
+			for _, field := range fields {
+				group[field.Name] = field.Value
+			}
+			results = append(results, group)
+		}))
+	}
+	return results, err
 }
 
 func newTree() *fakeTree { return &fakeTree{rows: map[string][]api.Event{}, pageRows: 3} }
@@ -176,12 +211,15 @@ func TestIndicatorsMatchAsTheyDoLive(t *testing.T) {
 	tree := newTree()
 	tree.pageRows = pageRows
 	tree.add("440106", noon, "url.domain", "WWW.bad.example", "url.original", "/a.php", "destination.port", "80")
-	tree.add("440106", noon, "url.domain", "www.bad.example", "url.original", "/b.php", "destination.port", "80")
+	tree.add("440106", noon, "url.domain", "www.bad.example", "url.original", "/b.php?id=1", "destination.port", "80")
 	tree.add("440106", noon, "dns.question.name", "bad.example.cn")
 	tree.add("440106", noon, "source.ip", "198.51.100.7", "destination.ip", "198.51.100.8", "destination.port", "443")
-	tree.add("440106", noon, "file.hash.md5", digest)
+	tree.add("440106", noon, "file.hash.md5", digest, "network.protocol", "smtp")
+	tree.add("440106", noon, "fengsui.tls.client.ja4", "t13d1516h2_8daaf6152771_b186095e22b6", "network.direction", "inbound")
 	for value, want := range map[string]int{
 		"bad.example": 2, "http://www.bad.example/a.php": 1, "198.51.100.7": 1, "198.51.100.70": 0, "198.51.100.0/24": 1,
+		"http://www.bad.example:80/b.php?id=1": 1, "http://www.bad.example/b.php?id=2": 0, "http://www.bad.example:81/a.php": 0,
+		"bad.example:80": 2, "bad.example:81": 0, "t13d1516h2_8daaf6152771_b186095e22b6": 1,
 		"198.51.100.8:443": 1, "198.51.100.8:444": 0, strings.ToUpper(digest): 1,
 	} {
 		target, err := ForIndicator("", value)
@@ -189,8 +227,8 @@ func TestIndicatorsMatchAsTheyDoLive(t *testing.T) {
 			t.Fatal(err)
 		}
 		result, err := Run(t.Context(), tree, target, HuntRange{Until: noon.Add(time.Hour)})
-		if err != nil || result.Hits != want {
-			t.Errorf("%s has %d hits, want %d: %v", value, result.Hits, want, err)
+		if err != nil || result.Hits != want || len(result.Samples) != want || !result.Complete {
+			t.Errorf("%s: got %+v, %d samples and %v, want %d hits", value, result.Sites, len(result.Samples), err, want)
 		}
 	}
 }
@@ -247,5 +285,35 @@ func TestIndicatorNamesItsHosts(t *testing.T) {
 	want := []fact.HostMatch{{Site: "440106", Address: "10.1.0.7", First: noon, Last: noon.Add(time.Minute)}}
 	if err != nil || !slices.Equal(result.Hosts, want) {
 		t.Errorf("got %v, %v, want %v", result.Hosts, err, want)
+	}
+}
+
+func TestIndicatorIsCountedByDayInAllThatIsKept(t *testing.T) {
+	t.Parallel()
+	tree := newTree()
+	tree.pageRows = pageRows
+	sites := []string{"440103", "440106", "440111", "440112"}
+	for _, site := range sites {
+		for _, age := range []time.Duration{400 * day, 12*time.Hour + time.Second, 12 * time.Hour, 0} {
+			tree.add(site, noon.Add(-age), "source.ip", "10.1.0.7", "destination.ip", "198.51.100.8", "destination.port", "443")
+		}
+		tree.add(site, noon, "source.ip", "10.1.0.8", "destination.ip", "198.51.100.8", "destination.port", "22")
+	}
+	target, err := ForIndicator("", "198.51.100.8:443")
+	if err != nil {
+		t.Fatal(err)
+	}
+	result, err := Run(t.Context(), tree, target, HuntRange{Until: noon.Add(time.Hour)})
+	if err != nil || len(result.Sites) != len(sites) || len(result.Samples) != maxSamples || len(result.Hosts) != 2*len(sites) {
+		t.Fatalf("got %+v and %v, want four sites with two hosts each, and %d samples", result, err, maxSamples)
+	}
+	const want = "[{2025-02-05 1} {2026-03-11 1} {2026-03-12 2}]"
+	for _, site := range result.Sites {
+		if got := fmt.Sprint(site.Days); got != want || !site.IsComplete() {
+			t.Errorf("got %+v, want the days %s", site, want)
+		}
+	}
+	if got := result.Hosts[0].Value + "," + result.Hosts[1].Value; got != ",198.51.100.8:22" {
+		t.Errorf("got the values %q, want only that of the host with another port", got)
 	}
 }

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/node/feature/threatintel/hunt"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -27,12 +28,12 @@ func (svc *Service) recordHuntGaps(ctx context.Context, progressKey string, targ
 			return err
 		}
 	}
-	for _, kind := range hunt.ListDigestKinds() {
+	for _, kind := range past.ListDigestKinds() {
 		isHunted := slices.ContainsFunc(targets.claims, func(c claim.Claim) bool { return c.Kind == kind })
 		if !isHunted && len(targets.claims) <= hunt.MaxFilterValues {
 			continue
 		}
-		lacks, err := hunt.LacksDigest(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, kind)
+		lacks, err := hunt.LacksDigest(ctx, svc.cfg.Events, svc.nameNode(), kind)
 		if err == nil && lacks {
 			err = svc.extendHuntGap(progressKey+gapKeyInfix+kind, before, targets.progress)
 		}

@@ -1,10 +1,12 @@
 package threatintel
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"time"
@@ -13,6 +15,8 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/timeutil"
 	"fengsui/node/feature/threatintel/hunt"
+	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/lwwstore"
 	"fengsui/node/storage/victorialogs"
 )
@@ -103,7 +107,7 @@ func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgr
 		}
 		targets.progress[s.id()] = s.lastAddedAt()
 		if err := svc.newValueReader(v).eachClaimSince(i, savedProgress[s.id()], func(d datedClaim) bool {
-			if !d.Revoked && !d.Benign && d.Confidence > 0 && hunt.IsSearchable(d.Kind) {
+			if !d.Revoked && !d.Benign && d.Confidence > 0 && past.CanSearch(d.Observable()) {
 				targets.claims = append(targets.claims, d.Claim)
 			}
 			return len(targets.claims) <= hunt.MaxFilterValues
@@ -114,35 +118,67 @@ func (svc *Service) newHuntTargets(v *view, manual bool, savedProgress huntProgr
 	return targets, nil
 }
 
+// nameNode returns the name under which this node stores events.
+func (svc *Service) nameNode() string { return svc.cfg.Site.String() + "/" + svc.cfg.Node }
+
+// searchPast searches the events that this node stored before a time for some claims.
+func (svc *Service) searchPast(ctx context.Context, claims []claim.Claim, before time.Time) (*past.Result, error) {
+	request := past.Request{Purpose: past.ForAlerts, Scope: svc.cfg.Site.String() + "!", Until: before, InAnyCase: true}
+	var keys []fact.Key
+	for i := range claims {
+		request.Values = append(request.Values, claims[i].Observable())
+		keys = append(keys, past.ListKeys(claims[i].Observable())...)
+	}
+	found := past.Search(ctx, hunt.NewQuery(svc.cfg.Events, svc.nameNode()), request)
+	return found, cmp.Or(ctx.Err(), found.Cover(svc.cfg.Site, keys...).Err)
+}
+
+// findOccurrences calls add for the entries that occur in the events that this node stored before it knew the targets.
+func (svc *Service) findOccurrences(ctx context.Context, v *view, targets huntTargets, add func(*Entry, past.Tally)) error {
+	if err := hunt.Flush(ctx, svc.cfg.Events); err != nil {
+		return err
+	}
+	var seen past.Tally
+	if len(targets.claims) > hunt.MaxFilterValues {
+		seeker := v.seekerForAll(func(e *Entry) { add(e, seen) })
+		return hunt.Sweep(ctx, svc.cfg.Events, svc.nameNode(), targets.knownAt, func(g *hunt.Group) {
+			seen = g.Tally
+			seeker.At(g.Place, &g.Event)
+		})
+	}
+	found, err := svc.searchPast(ctx, targets.claims, targets.knownAt)
+	isAdded := map[string]bool{}
+	for i := range targets.claims {
+		c := &targets.claims[i]
+		seen = found.Find(svc.cfg.Site, c.Observable()).Exact
+		if seen.Events == 0 || isAdded[c.Key()] {
+			continue
+		}
+		isAdded[c.Key()] = true
+		if e := v.entryByKey(c.Key(), v.clock.Now()); e != nil {
+			add(e, seen)
+		}
+	}
+	return err
+}
+
 // hunt searches stored events for the targets, and records a sighting (a summary of the occurrences) for each value
 // that it finds. It raises an alert for each host that met a value before the value was known as an indicator.
 func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) error {
+	if len(targets.claims) == 0 {
+		return nil
+	}
 	entries := map[string]*Entry{}
 	found := map[string]Sighting{}
-	var matched []*Entry
-	// An entry combines all claims about one value. The seeker looks values up in the intelligence store, and appends
-	// each matching entry to matched.
-	seeker := v.seekerForAll(func(e *Entry) { matched = append(matched, e) })
-	// Search covers the events that this node, named SITE/NODE, stored before knownAt.
-	if err := hunt.Search(ctx, svc.cfg.Events, svc.cfg.Site.String()+"/"+svc.cfg.Node, targets.claims, targets.knownAt,
-		func(g *hunt.Group) {
-			matched = matched[:0]
-			// g is a group of events with the same value in one field. g.Place names that field, and g.Event holds the
-			// value. seeker.At looks the value up.
-			seeker.At(g.Place, &g.Event)
-			for _, e := range matched {
-				// A sighting's Stored counts the stored events that a hunt found, whereas its Hits counts live matches.
-				sighting := found[e.Key]
-				alreadyFound := sighting.Stored > 0
-				// Count only entries in force, which are those that are matched against traffic and logs. Add no
-				// further values beyond sightingsMax.
-				if e.InForce() && (alreadyFound || len(found) < sightingsMax) {
-					sighting.add(Sighting{First: g.First, Last: g.Last, Stored: g.Count})
-					entries[e.Key] = e
-					found[e.Key] = sighting
-				}
-			}
-		}); err != nil {
+	err := svc.findOccurrences(ctx, v, targets, func(e *Entry, seen past.Tally) {
+		// Count only entries in force, which are those that are matched against traffic and logs.
+		if sighting, isKnown := found[e.Key]; e.InForce() && (isKnown || len(found) < sightingsMax) {
+			sighting.add(toSighting(seen))
+			entries[e.Key] = e
+			found[e.Key] = sighting
+		}
+	})
+	if err != nil {
 		return fmt.Errorf("look for indicators in stored events: %w", err)
 	}
 	var newHits, knownHits []*pastHit
@@ -173,7 +209,7 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 			}
 		}
 	}
-	if err := svc.reportHits(ctx, v, slices.Concat(newHits, knownHits), targets.knownAt); err != nil {
+	if err := svc.reportHits(ctx, slices.Concat(newHits, knownHits), targets.knownAt); err != nil {
 		return fmt.Errorf("look for indicators in stored events: %w", err)
 	}
 	// The sightings come last, so that they are still new if the hunt fails and is repeated.
@@ -182,6 +218,11 @@ func (svc *Service) hunt(ctx context.Context, v *view, targets huntTargets) erro
 	}
 	svc.sightings.flush()
 	return nil
+}
+
+// toSighting counts stored events, whereas a sighting's Hits counts live matches.
+func toSighting(seen past.Tally) Sighting {
+	return Sighting{First: seen.First, Last: seen.Last, Stored: uint32(min(seen.Events, math.MaxUint32))}
 }
 
 // findFirstAdded returns when the first source named an entry's value.
@@ -208,7 +249,7 @@ func (svc *Service) huntedSites(
 			// added.
 			s := v.sources[location.Source]
 			searchedUpTo := it.Value[s.id()]
-			if within(it.Origin) && hunt.IsSearchable(c.Kind) && !searchedUpTo.Before(s.addedAt(location)) {
+			if within(it.Origin) && past.CanSearch(c.Observable()) && !searchedUpTo.Before(s.addedAt(location)) {
 				sites = append(sites, it.Origin.String())
 			}
 			if coversClaim(it, c.Kind, s.id(), s.addedAt(location)) {

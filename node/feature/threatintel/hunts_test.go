@@ -19,6 +19,7 @@ type storedLookups []victorialogs.Row
 
 func (s *storedLookups) addLookup(host, domain string, at time.Time) {
 	*s = append(*s, victorialogs.Row{
+		{Name: "fengsui.node", Text: "440000/n1"},
 		{Name: "winlog.computer_name", Text: host},
 		{Name: "dns.question.name", Text: domain},
 		{Name: "events", Text: "1"},
@@ -32,7 +33,7 @@ func (*storedLookups) Flush(context.Context, event.Class) error { return nil }
 func (*storedLookups) Retention(event.Class) time.Duration { return 30 * claim.Day }
 
 func (s *storedLookups) Query(_ context.Context, class event.Class, q victorialogs.Query, yield func(victorialogs.Row) error) error {
-	if class != event.ClassLog || !strings.HasPrefix(q.Query, "dns.question.name:") {
+	if class != event.ClassLog || !strings.HasPrefix(q.Query, "(dns.question.name:") || q.End.Before(time.Now().Add(-claim.Day)) {
 		return nil
 	}
 	for _, row := range *s {

@@ -16,8 +16,8 @@ import (
 	"fengsui/analyze/intel/guard"
 	"fengsui/analyze/intel/threat"
 	"fengsui/federation/task"
-	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/feature/threatintel/reputation"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/docstore"
 )
 
@@ -131,7 +131,7 @@ func (svc *Service) Details(key, scope string) (d Details, err error) {
 		Entry:     *e,
 		Sightings: svc.sightings.bySite(e.Key, inScope),
 		Blocks:    blocked.matching(e),
-		Search:    hunt.Query(parsed),
+		Search:    past.BuildFilter("", parsed.Observable()),
 	}
 	address, _ := netip.ParseAddr(e.Value)
 	// Look for related entries among those that the sites in scope have sighted most recently.

@@ -16,10 +16,10 @@ import (
 	"fengsui/federation/task"
 	"fengsui/internal/testenv"
 	"fengsui/node/config"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/siem/search/searchmod"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/benchmark"
 	"fengsui/node/storage/format"
 	"fengsui/node/storage/victorialogs"
@@ -65,7 +65,7 @@ func (c *scannedCounty) fillFactStore(dir string, count int, planted *event.Batc
 	store := moduleOf[*eventsmod.Module](c.node).Store
 	sure(0, store.Ready(ctx))
 	sure(0, store.Insert(ctx, event.ClassTraffic, planted))
-	sure(0, benchmark.Fill(ctx, store, count/storeCopies))
+	sure(0, benchmark.Fill(ctx, store, count/storeCopies, 20*time.Hour))
 	sure(0, c.node.Stop())
 	const dayLayout = "20060102"
 	days := sure(filepath.Glob(allDays))
@@ -105,12 +105,13 @@ func (c *scannedCounty) measureFactSearch(keys []fact.Key, inAnyCase bool) float
 		return sure(store.Metric(ctx, event.ClassTraffic, metric)) + sure(store.Metric(ctx, event.ClassLog, metric))
 	}
 	before := readCPU()
-	request := prevalence.Request{
+	request := past.Request{
 		Keys: keys, Scope: "subtree", Since: time.Now().AddDate(0, 0, -30), Deadline: 5 * time.Minute, InAnyCase: inAnyCase,
 	}
-	for key, result := range prevalence.Search(ctx, moduleOf[*searchmod.Module](c.node).QueryIndicators, request) {
-		if result.Err != nil || result.Gaps[c.node.Site] != "" || result.Found[c.node.Site].Hosts == 0 {
-			c.w.t.Fatalf("%v: got %+v, want a complete answer with hosts", key, result)
+	found := past.Search(ctx, moduleOf[*searchmod.Module](c.node).QueryIndicators, request)
+	for _, key := range keys {
+		if coverage := found.Cover(c.node.Site, key); coverage.Gap != "" || found.Hosts[key][c.node.Site] == nil {
+			c.w.t.Fatalf("%v: got %+v, want a complete answer with hosts", key, coverage)
 		}
 	}
 	return readCPU() - before

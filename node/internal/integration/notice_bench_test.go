@@ -10,10 +10,13 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/intel/claim"
+	"fengsui/capture/event"
 	"fengsui/internal/intrusiontest"
 	"fengsui/node/api"
 	"fengsui/node/feature/notices"
 	"fengsui/node/feature/notices/noticesmod"
+	"fengsui/node/storage/eventstore/benchmark"
 )
 
 // writeLongNotice returns a notice with 50 indicators of all kinds, one of which is the implant of package intrusiontest.
@@ -79,4 +82,47 @@ func BenchmarkReplyToANotice(b *testing.B) {
 	reply := sure(noticesmod.FetchReply(b.Context(), province.Client, view.Number, true /* isDraft */))
 	b.ReportMetric(time.Since(began).Seconds(), "s-until-drafted")
 	b.ReportMetric(float64(len(reply)), "bytes-of-reply")
+}
+
+// BenchmarkCountyAnswersANotice measures the time from saving a notice until a county with 184 days of traffic has searched
+// them all. BENCH_EVENTS sets a smaller number of events.
+func BenchmarkCountyAnswersANotice(b *testing.B) {
+	const days, limit = 184, time.Minute
+	count := sure(strconv.Atoi(cmp.Or(os.Getenv("BENCH_EVENTS"), "10000000")))
+	w := newWorld(b)
+	county := w.add("440106", "n1", "")
+	began := time.Now()
+	oldest := (days - 1) * claim.Day
+	store := county.startWithPast(
+		pastEvent{event.ClassTraffic, time.Minute, []string{"source.ip", "10.200.0.1", "destination.ip", "192.0.2.100"}},
+		pastEvent{event.ClassTraffic, oldest / 2, []string{"source.ip", "10.200.0.2", "dns.question.name", "WWW.Bad5.example"}},
+		pastEvent{event.ClassTraffic, oldest, []string{"source.ip", "10.200.0.3", "url.domain", "drop11.example", "url.path", "/a.exe"}},
+	)
+	sure(0, benchmark.Fill(b.Context(), store, count, oldest))
+	b.ReportMetric(time.Since(began).Seconds(), "s-to-fill")
+	stored := sure(county.Query(b.Context(), api.QueryRequest{Expr: "*", Store: "events", Count: true, Deadline: 30 * time.Second}))
+	if stored.Matched < uint64(count) {
+		b.Fatalf("got %d stored events, want %d", stored.Matched, count)
+	}
+
+	began = time.Now()
+	view := county.handleNotice(writeLongNotice(), 50)
+	w.waitAtMost(10*time.Minute, "the complete record", func() (err error) {
+		view, err = noticesmod.Show.Call(b.Context(), county.Client, noticesmod.NumberInput{Number: view.Number})
+		return sameText(fmt.Sprint(view.IsComplete), "true", err)
+	})
+	took := time.Since(began)
+	b.ReportMetric(took.Seconds(), "s-until-answered")
+	site := view.Sites[0]
+	var hosts []string
+	for _, hit := range site.Hits {
+		hosts = append(hosts, hit.Address)
+	}
+	slices.Sort(hosts)
+	if want := "[10.200.0.1 10.200.0.2 10.200.0.3]"; fmt.Sprint(hosts) != want || !site.IsWhole || site.Days < days {
+		b.Errorf("got the hosts %v in %d days, whole: %t; want %s in all %d days", hosts, site.Days, site.IsWhole, want, days)
+	}
+	if took > limit {
+		b.Errorf("got the answer after %v, want it within %v", took, limit)
+	}
 }

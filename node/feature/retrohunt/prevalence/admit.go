@@ -11,6 +11,7 @@ import (
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/soc/compromise"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -140,8 +141,8 @@ func (d *demand) describeAddress(e *Entry) Address {
 }
 
 func (r reporter) toMatch() fact.HostMatch {
-	host := newHostKey(r.host.Address, hostmap.FullName(r.host.Name))
-	return fact.HostMatch{Site: r.host.Site, Address: host.address, Name: host.name, First: r.fact.Time}
+	host := past.NewHost(r.host.Address, hostmap.FullName(r.host.Name))
+	return fact.HostMatch{Site: r.host.Site, Address: host.Address, Name: host.Name, First: r.fact.Time}
 }
 
 func isSameHost(a, b fact.HostMatch) bool {
@@ -283,8 +284,8 @@ func (s *scheduler) addFindingsOfSites(demands map[fact.Key]*demand) error {
 		if matches[l.Fact] == nil {
 			matches[l.Fact] = map[identity.Site][]fact.HostMatch{}
 		}
-		host := newHostKey(l.Address, l.Name)
-		match := fact.HostMatch{Site: l.Site, Address: host.address, Name: host.name, First: l.First, Last: l.Last}
+		host := past.NewHost(l.Address, l.Name)
+		match := fact.HostMatch{Site: l.Site, Address: host.Address, Name: host.Name, First: l.First, Last: l.Last}
 		matches[l.Fact][l.Site] = append(matches[l.Fact][l.Site], match)
 	}
 	isSharedAtSite := map[string]bool{}

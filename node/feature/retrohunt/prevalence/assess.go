@@ -12,6 +12,7 @@ import (
 	"fengsui/node/feature/retrohunt/watch"
 	"fengsui/node/soc/compromise"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 )
 
 // These decide whether a fact is common. Only hosts without a verdict count, and only if they had it before the intrusion.
@@ -52,7 +53,7 @@ type Entry struct {
 	Rounds     int                          `json:"rounds"`
 	SearchedAt time.Time                    `json:"searched_at,omitzero"`
 	Found      map[identity.Site]SiteResult `json:"found,omitempty"`
-	Gaps       map[identity.Site]Gap        `json:"gaps,omitempty"`
+	Gaps       map[identity.Site]past.Gap   `json:"gaps,omitempty"`
 
 	Baseline watch.Baseline `json:"baseline,omitzero"`
 	// These describe an address. OtherNames are some for which hosts without a verdict have asked it.
@@ -68,10 +69,15 @@ type Entry struct {
 
 func (e *Entry) hasResult() bool { return !e.SearchedAt.IsZero() || e.Prevalence.Exclusion != "" }
 
+// lacksOlder reports whether any site has been searched only for its last 30 days, and holds more.
+func (e *Entry) lacksOlder() bool {
+	return slices.Contains(slices.Collect(maps.Values(e.Gaps)), past.Older)
+}
+
 func (e *Entry) clone() *Entry {
 	c := *e
 	c.Found = map[identity.Site]SiteResult{}
-	c.Gaps = map[identity.Site]Gap{}
+	c.Gaps = map[identity.Site]past.Gap{}
 	maps.Copy(c.Found, e.Found)
 	maps.Copy(c.Gaps, e.Gaps)
 	return &c
@@ -79,14 +85,11 @@ func (e *Entry) clone() *Entry {
 
 // addResult takes the answer of one site. It keeps an earlier answer with more hosts, whose events may have expired.
 func (e *Entry) addResult(site identity.Site, result *Result, canBeAsked bool) {
-	gap, wasAsked := result.Gaps[site]
-	switch {
-	case !canBeAsked || result.Err != nil:
-		e.Gaps[site] = NotSearched
-	case !wasAsked:
-		e.Gaps[site] = Pending
-	case gap != "":
-		e.Gaps[site] = gap
+	switch coverage := result.Cover(site); {
+	case !canBeAsked || coverage.Err != nil:
+		e.Gaps[site] = past.NotSearched
+	case coverage.Gap != "":
+		e.Gaps[site] = coverage.Gap
 	default:
 		delete(e.Gaps, site)
 	}
@@ -218,11 +221,11 @@ func (e *Entry) assess(sites []identity.Site, censuses map[identity.Site]Census,
 		hosts := max(found.Hosts, e.Reporters[site])
 		p.TotalHosts += max(census.Hosts, hosts)
 		switch e.Gaps[site] {
-		case Pending:
+		case past.Pending, past.Older:
 			p.Pending = append(p.Pending, site)
-		case NotSearched:
+		case past.NotSearched:
 			p.NotSearched = append(p.NotSearched, site)
-		case Lost:
+		case past.Lost:
 			p.Partial = append(p.Partial, site)
 			fallthrough
 		default:
@@ -257,7 +260,7 @@ func (e *Entry) assess(sites []identity.Site, censuses map[identity.Site]Census,
 	if p.IsCommon {
 		p.Matches = nil
 	}
-	slices.SortFunc(p.Matches, compareMatches)
+	slices.SortFunc(p.Matches, past.CompareMatches)
 	p.MissingSites = len(p.Pending) + len(p.NotSearched) + len(p.Partial)
 	if !isCounted {
 		p.TotalHosts = 0

@@ -15,9 +15,11 @@ const day = 24 * time.Hour
 
 // The budget of the searches. The manual states these numbers.
 const (
-	lookBack = 30 * day
+	// recentPeriod is searched first, and decides how many hosts a site has.
+	recentPeriod = 30 * day
 
-	// A search of the tree takes a batch of facts. After a burst, one batch may start in each batchInterval.
+	// A search of the tree takes a batch of facts. After a burst, one month may be read for one batch in each batchInterval.
+	// The older months leave half of the burst to new facts.
 	batchSize     = 50
 	batchBurst    = 30
 	batchInterval = 15 * time.Second

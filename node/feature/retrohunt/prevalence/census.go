@@ -8,6 +8,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -20,7 +21,8 @@ const (
 	maxCensusPass = 5 * time.Second
 
 	fromInside = `(source.ip:ipv4_range("10.0.0.0/8") or source.ip:ipv4_range("172.16.0.0/12") or ` +
-		`source.ip:ipv4_range("192.168.0.0/16") or network.direction:in("outbound","internal")) ` + notFromOutside
+		`source.ip:ipv4_range("192.168.0.0/16") or network.direction:in("outbound","internal")) ` +
+		`-network.direction:="inbound"`
 )
 
 // Census counts the hosts of a site that have events.
@@ -73,21 +75,22 @@ func (svc *Service) countSite(ctx context.Context, site identity.Site, earlier C
 	var census Census
 	began := time.Now()
 	for store, expr := range map[string]string{
-		logsql.Events: fromInside + groupByHost(logsql.Events, client),
-		logsql.Logs:   "*" + groupByHost(logsql.Logs, nil),
+		logsql.Events: fromInside + past.GroupByHost(logsql.Events, "source.ip"),
+		logsql.Logs:   "*" + past.GroupByHost(logsql.Logs),
 	} {
 		answer, err := svc.cfg.Query(ctx, api.QueryRequest{
-			Expr: expr, Store: store, Scope: site.String() + "!", Since: began.Add(-lookBack), Deadline: deadline, Limit: wire.QueryRowsMax,
+			Expr: expr, Store: store, Scope: site.String() + "!", Since: began.Add(-recentPeriod),
+			Deadline: deadline, Limit: wire.QueryRowsMax,
 		})
 		if err != nil || !answer.HasSearchedAllHeld() {
 			census = earlier
 			break
 		}
-		set := newHostSet()
+		set := past.NewHostSet()
 		for _, row := range answer.Events {
-			set.addRow(store, row, contact{})
+			set.AddRow(store, row)
 		}
-		hosts := set.listHosts(site, keepAll)
+		hosts := set.ListHosts(site, past.KeepAll)
 		census.Hosts = max(census.Hosts, len(hosts))
 		if len(hosts) > 0 && hosts[len(hosts)/2].First.After(census.WatchedSince) {
 			census.WatchedSince = hosts[len(hosts)/2].First

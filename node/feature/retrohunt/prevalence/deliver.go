@@ -147,7 +147,7 @@ func (svc *Service) listReports(to identity.Site, entries []*Entry) (reports []R
 		p.Matches = slices.DeleteFunc(slices.Clone(p.Matches), func(m fact.HostMatch) bool { return isOutside(m.Site) })
 		// A site that cannot be searched from here searches for itself. The facts of a notice are shown only here.
 		// A path or a URL goes only to the site that has reported it.
-		if e.Gaps[to].isOpen() || len(e.Reporters) == 0 || !hasReporter && (len(p.Matches) == 0 || e.Key.IsPersonal()) {
+		if e.Gaps[to].IsOpen() || len(e.Reporters) == 0 || !hasReporter && (len(p.Matches) == 0 || e.Key.IsPersonal()) {
 			continue
 		}
 		p.Pending = slices.DeleteFunc(slices.Clone(p.Pending), isOutside)

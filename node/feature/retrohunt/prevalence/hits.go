@@ -14,6 +14,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/limits"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 )
 
 const (
@@ -38,13 +39,13 @@ type hitBuffer struct {
 	wake chan struct{}
 
 	mu     sync.Mutex
-	byFact map[fact.Key]map[watch.Hit]period
+	byFact map[fact.Key]map[watch.Hit]past.Tally
 	count  int
 	lost   uint64
 }
 
 func newHitBuffer() *hitBuffer {
-	return &hitBuffer{wake: make(chan struct{}, 1), byFact: map[fact.Key]map[watch.Hit]period{}}
+	return &hitBuffer{wake: make(chan struct{}, 1), byFact: map[fact.Key]map[watch.Hit]past.Tally{}}
 }
 
 func (b *hitBuffer) add(hit watch.Hit, at time.Time) {
@@ -52,7 +53,7 @@ func (b *hitBuffer) add(hit watch.Hit, at time.Time) {
 	defer b.mu.Unlock()
 	hits := b.byFact[hit.Fact]
 	if hits == nil {
-		hits = map[watch.Hit]period{}
+		hits = map[watch.Hit]past.Tally{}
 		b.byFact[hit.Fact] = hits
 	}
 	seen, isKnown := hits[hit]
@@ -63,15 +64,15 @@ func (b *hitBuffer) add(hit watch.Hit, at time.Time) {
 	if !isKnown {
 		b.count++
 	}
-	hits[hit] = seen.extend(period{at.UTC(), at.UTC()})
+	hits[hit] = seen.Add(past.Tally{First: at.UTC(), Last: at.UTC()})
 	task.Signal(b.wake)
 }
 
-func (b *hitBuffer) takeAll() map[fact.Key]map[watch.Hit]period {
+func (b *hitBuffer) takeAll() map[fact.Key]map[watch.Hit]past.Tally {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	taken := b.byFact
-	b.byFact = map[fact.Key]map[watch.Hit]period{}
+	b.byFact = map[fact.Key]map[watch.Hit]past.Tally{}
 	b.count = 0
 	return taken
 }
@@ -84,11 +85,11 @@ func (b *hitBuffer) describeLimit() limits.Fixed {
 
 // recentHits holds what a node has lately seen of one fact.
 type recentHits struct {
-	*hostSet
+	*past.HostSet
 	// arrivals says when each contact first and last reached this job. Its events may be much older.
-	arrivals map[contact]period
+	arrivals map[past.Contact]past.Tally
 	// pending holds the contacts that have been seen since they were last evaluated.
-	pending map[contact]bool
+	pending map[past.Contact]bool
 }
 
 // hitEvaluator holds the state of the job that makes leads of hits.
@@ -108,17 +109,17 @@ func (svc *Service) newHitJob() background.Job {
 func (j *hitEvaluator) pass(ctx context.Context) (time.Duration, error) {
 	now := time.Now()
 	j.addHits(now, j.forgetOld(now))
-	settled := map[fact.Key]map[contact]bool{}
+	settled := map[fact.Key]map[past.Contact]bool{}
 	var wait time.Duration
 	for key, r := range j.recent {
 		wait = cmp.Or(wait, contactRetention)
 		for c := range r.pending {
-			if now.Sub(r.arrivals[c].first) < settleTime {
+			if now.Sub(r.arrivals[c].First) < settleTime {
 				wait = passInterval
 				continue
 			}
 			if settled[key] == nil {
-				settled[key] = map[contact]bool{}
+				settled[key] = map[past.Contact]bool{}
 			}
 			settled[key][c] = true
 		}
@@ -130,18 +131,18 @@ func (j *hitEvaluator) pass(ctx context.Context) (time.Duration, error) {
 		return 0, err
 	}
 	for key, contacts := range settled {
-		maps.DeleteFunc(j.recent[key].pending, func(c contact, _ bool) bool { return contacts[c] })
+		maps.DeleteFunc(j.recent[key].pending, func(c past.Contact, _ bool) bool { return contacts[c] })
 	}
 	return wait, nil
 }
 
 // evaluate returns the hosts for which some of the contacts make a lead, and whether hosts share an address.
-func (r *recentHits) evaluate(site identity.Site, key fact.Key, known Address, contacts map[contact]bool) ([]fact.HostMatch, bool) {
-	sets := map[identity.Site]*hostSet{site: r.hostSet}
+func (r *recentHits) evaluate(site identity.Site, key fact.Key, known Address, contacts map[past.Contact]bool) ([]fact.HostMatch, bool) {
+	sets := map[identity.Site]*past.HostSet{site: r.HostSet}
 	names := newNaming(key, known, sets)
 	isShared := len(names.findOtherNames(sets)) > 0
-	return r.listHosts(site, func(all []contact) []contact {
-		return slices.DeleteFunc(names.keepMatching(all), func(c contact) bool { return !contacts[c] })
+	return r.ListHosts(site, func(all []past.Contact) []past.Contact {
+		return slices.DeleteFunc(names.keepMatching(all), func(c past.Contact) bool { return !contacts[c] })
 	}), isShared
 }
 
@@ -151,9 +152,9 @@ func (j *hitEvaluator) forgetOld(now time.Time) (count int) {
 		// A full table keeps only what has not been evaluated, so that new hosts always find space.
 		isFull := len(r.arrivals) >= maxHitsPerFact/2
 		for c, arrived := range r.arrivals {
-			if age := now.Sub(arrived.last); !r.pending[c] && (age >= contactRetention || isFull && age > 2*settleTime) {
+			if age := now.Sub(arrived.Last); !r.pending[c] && (age >= contactRetention || isFull && age > 2*settleTime) {
 				delete(r.arrivals, c)
-				delete(r.periods, c)
+				delete(r.Contacts, c)
 			}
 		}
 		if len(r.arrivals) == 0 || j.detector.FindItem(key) == nil {
@@ -170,11 +171,11 @@ func (j *hitEvaluator) addHits(now time.Time, count int) {
 	for key, hits := range j.hits.takeAll() {
 		r := j.recent[key]
 		if r == nil {
-			r = &recentHits{hostSet: newHostSet(), arrivals: map[contact]period{}, pending: map[contact]bool{}}
+			r = &recentHits{HostSet: past.NewHostSet(), arrivals: map[past.Contact]past.Tally{}, pending: map[past.Contact]bool{}}
 			j.recent[key] = r
 		}
 		for hit, seen := range hits {
-			c := contact{host: newHostKey(hit.Client, hit.Host), port: hit.Port, name: hit.Name, via: hit.Via}
+			c := past.Contact{Host: past.NewHost(hit.Client, hit.Host), Port: hit.Port, Name: hit.Name, Via: hit.Via}
 			if _, isKnown := r.arrivals[c]; !isKnown {
 				if !hasSpace(len(r.arrivals), count) {
 					lost++
@@ -182,11 +183,11 @@ func (j *hitEvaluator) addHits(now time.Time, count int) {
 				}
 				count++
 			}
-			if hit.Server.IsValid() && hit.Server != hit.Client && len(r.servers) < maxHitsPerFact {
-				r.servers[hit.Server.String()] = true
+			if hit.Server.IsValid() && hit.Server != hit.Client && len(r.Servers) < maxHitsPerFact {
+				r.Servers[hit.Server.String()] = true
 			}
-			r.periods[c] = r.periods[c].extend(seen)
-			r.arrivals[c] = r.arrivals[c].extend(period{now, now})
+			r.Contacts[c] = r.Contacts[c].Add(seen)
+			r.arrivals[c] = r.arrivals[c].Add(past.Tally{First: now, Last: now})
 			r.pending[c] = true
 		}
 	}

@@ -2,18 +2,14 @@ package prevalence
 
 import (
 	"cmp"
-	"net/netip"
+	"context"
 	"slices"
 	"time"
 
-	"fengsui/capture/event"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/timeutil"
-	"fengsui/node/api"
 	"fengsui/node/feature/retrohunt/watch"
-	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/soc/compromise/fact"
-	"fengsui/node/storage/eventstore/logsql"
+	"fengsui/node/soc/past"
 )
 
 // maxFirsts is enough to tell whether usualHosts had a fact before a time, even if some of them have a verdict.
@@ -32,121 +28,50 @@ type SiteResult struct {
 	HasMore bool             `json:"more,omitempty"` // Matches has only the earliest
 }
 
-type hostKey struct{ address, name string }
-
-type period struct{ first, last time.Time }
-
-func (p period) extend(other period) period {
-	if p.first.IsZero() {
-		return other
-	}
-	return period{timeutil.Earlier(p.first, other.first), timeutil.Later(p.last, other.last)}
+// Request describes one search for facts.
+type Request struct {
+	past.Request
+	// Addresses may lack any of the keys.
+	Addresses map[fact.Key]Address
+	// MaxMatches limits the hosts that are named for each site. The default is maxMatchesPerSite.
+	MaxMatches int
 }
 
-// contact is one way in which a host has met a fact.
-type contact struct {
-	host  hostKey
-	value string // see findOwnValue
-	// These say how the host has reached an address.
-	port uint16
-	name string
-	via  watch.Via
+// Result is the outcome of a search for one fact.
+type Result struct {
+	Found map[identity.Site]SiteResult
+	// Cover says how far a site was searched.
+	Cover func(identity.Site) past.Coverage
+	// For an address, Server adds to that of the request. OtherNames are those for which it is shared.
+	Server     watch.Server
+	OtherNames []string
 }
 
-// hostSet collects the hosts in the rows or the hits of one site.
-type hostSet struct {
-	periods map[contact]period
-	// servers were asked for the fact. If they ask for it in turn, they are resolvers or proxies.
-	servers      map[string]bool
-	isLowerBound bool
-	event        event.Event
-}
-
-func newHostSet() *hostSet {
-	return &hostSet{periods: map[contact]period{}, servers: map[string]bool{}}
-}
-
-// addRow adds the host of a row, which has met the fact as c says.
-func (s *hostSet) addRow(store string, row api.Event, c contact) {
-	first, firstErr := time.Parse(time.RFC3339Nano, row["earliest"])
-	last, lastErr := time.Parse(time.RFC3339Nano, row["latest"])
-	if firstErr != nil || lastErr != nil {
-		return
-	}
-	e := &s.event
-	e.Reset(row["event.dataset"], last)
-	e.Class = event.ClassTraffic
-	if store == logsql.Logs {
-		e.Class = event.ClassLog
-	}
-	switch row[fileDirection] {
-	case "to_server": // the receiver has the file
-		row = api.Event{"source.ip": row["destination.ip"]}
-	case "":
-		if server := row["destination.ip"]; server != "" && server != row["source.ip"] {
-			s.servers[server] = true
+// Search finds the hosts that have the facts. It also returns the number of months that it has read.
+func Search(ctx context.Context, query past.QueryFunc, request Request) (results map[fact.Key]*Result, windows int) {
+	searched := past.Search(ctx, query, request.Request)
+	results = map[fact.Key]*Result{}
+	for _, key := range request.Keys {
+		result := &Result{Found: map[identity.Site]SiteResult{}}
+		result.Cover = func(site identity.Site) past.Coverage { return searched.Cover(site, key) }
+		sets := searched.Hosts[key]
+		names := newNaming(key, request.Addresses[key], sets)
+		if names != nil {
+			result.OtherNames = names.findOtherNames(sets)
+			result.Server = names.Server
 		}
-	}
-	for field, value := range row {
-		e.Str(e.Name(field), value)
-	}
-	c.host = newHostKey(hunt.FindClient(e))
-	if c.host != (hostKey{}) {
-		s.periods[c] = s.periods[c].extend(period{first.UTC(), last.UTC()})
-	}
-}
-
-func newHostKey(address netip.Addr, name string) hostKey {
-	if !address.IsValid() {
-		return hostKey{name: name}
-	}
-	return hostKey{address: address.String(), name: name}
-}
-
-// groupContacts joins the addresses and names that some row shows together, and returns the contacts of each host.
-func (s *hostSet) groupContacts() map[hostKey][]contact {
-	nameOf, addressOf := map[string]string{}, map[string]string{}
-	for c := range s.periods {
-		if key := c.host; key.address != "" && key.name != "" {
-			nameOf[key.address] = max(nameOf[key.address], key.name)
-			addressOf[key.name] = max(addressOf[key.name], key.address)
+		// A notice's address has the hosts that its record lists, whatever they have asked for.
+		if names != nil && names.IgnoresNames {
+			names = nil
 		}
-	}
-	joined := map[hostKey][]contact{}
-	for c := range s.periods {
-		key := c.host
-		key.name = cmp.Or(key.name, nameOf[key.address])
-		key.address = cmp.Or(addressOf[key.name], key.address)
-		if !s.servers[key.address] {
-			joined[key] = append(joined[key], c)
+		for site, set := range sets {
+			if found := summarizeHosts(site, set, names, cmp.Or(request.MaxMatches, maxMatchesPerSite)); found.Hosts > 0 {
+				result.Found[site] = found
+			}
 		}
+		results[key] = result
 	}
-	return joined
-}
-
-// listHosts returns the hosts of whose contacts filter keeps any, the earliest first.
-func (s *hostSet) listHosts(site identity.Site, filter func([]contact) []contact) (hosts []fact.HostMatch) {
-	for key, contacts := range s.groupContacts() {
-		var seen period
-		var value string
-		for _, c := range filter(contacts) {
-			seen = seen.extend(s.periods[c])
-			value = max(value, c.value)
-		}
-		if !seen.first.IsZero() {
-			hosts = append(hosts, fact.HostMatch{
-				Site: site, Address: key.address, Name: key.name, Value: value, First: seen.first, Last: seen.last,
-			})
-		}
-	}
-	slices.SortFunc(hosts, compareMatches)
-	return hosts
-}
-
-func keepAll(contacts []contact) []contact { return contacts }
-
-func compareMatches(a, b fact.HostMatch) int {
-	return cmp.Or(a.First.Compare(b.First), cmp.Compare(a.Site, b.Site), cmp.Compare(a.Name, b.Name), cmp.Compare(a.Address, b.Address))
+	return results, searched.Windows
 }
 
 // countHosts returns the least number of machines behind a list. Traffic shows a machine's address, and its logs may
@@ -164,20 +89,22 @@ func countHosts(hosts []fact.HostMatch) int {
 	return max(addresses, names)
 }
 
-func (s *hostSet) summarize(site identity.Site, names *naming, maxMatches int) SiteResult {
-	hosts := s.listHosts(site, names.keepCounted)
+func summarizeHosts(site identity.Site, s *past.HostSet, names *naming, maxMatches int) SiteResult {
+	hosts := s.ListHosts(site, names.keepCounted)
 	if len(hosts) == 0 {
 		return SiteResult{}
 	}
 	earlyUntil := time.Now().Add(-longAgo)
 	early, _ := slices.BinarySearchFunc(hosts, earlyUntil, func(h fact.HostMatch, t time.Time) int { return h.First.Compare(t) })
-	result := SiteResult{Hosts: countHosts(hosts), EarlyHosts: countHosts(hosts[:early]), IsLowerBound: s.isLowerBound, First: hosts[0].First}
+	result := SiteResult{
+		Hosts: countHosts(hosts), EarlyHosts: countHosts(hosts[:early]), IsLowerBound: s.IsLowerBound, First: hosts[0].First,
+	}
 	for i := range hosts {
 		if len(result.Firsts) < min(maxFirsts, countHosts(hosts[:min(i+1, 2*maxFirsts)])) {
 			result.Firsts = append(result.Firsts, hosts[i].First)
 		}
 	}
-	result.Matches = s.listHosts(site, names.keepMatching)
+	result.Matches = s.ListHosts(site, names.keepMatching)
 	result.keepEarliest(maxMatches)
 	return result
 }
@@ -211,7 +138,7 @@ func (r SiteResult) addMatches(matches []fact.HostMatch) SiteResult {
 		isNew(m)
 	}
 	added := slices.DeleteFunc(slices.Clone(matches), func(m fact.HostMatch) bool { return !isNew(m) })
-	all := slices.SortedFunc(slices.Values(slices.Concat(r.Matches, added)), compareMatches)
+	all := slices.SortedFunc(slices.Values(slices.Concat(r.Matches, added)), past.CompareMatches)
 	if len(added) == 0 || r.HasMore && countHosts(all) <= r.Hosts {
 		return r
 	}

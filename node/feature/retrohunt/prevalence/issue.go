@@ -14,6 +14,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/site/siteranges"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 )
 
 const (
@@ -74,7 +75,8 @@ func (svc *Service) listItems(demands map[fact.Key]*demand) (items []watch.Item)
 			shares[e.Source] = svc.cfg.HashKey("share of " + siteranges.CountyOf(e.Source))[:8]
 		}
 		item := watch.Item{
-			Key: toPublicKey(e.Key).Generalize(), HasSubdomains: e.Key.Kind == domainWithSubdomains, Server: e.Server, Baseline: e.Baseline,
+			Key: toPublicKey(e.Key).Generalize(), HasSubdomains: e.Key.Kind == past.DomainWithSubdomains,
+			Server: e.Server, Baseline: e.Baseline,
 			IsOutbreak: e.Prevalence.IsOutbreak, Share: shares[e.Source], Since: e.SearchedAt.Add(-lookBackMargin).UTC(),
 		}
 		for _, found := range e.Found {

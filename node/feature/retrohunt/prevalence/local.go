@@ -15,6 +15,7 @@ import (
 	"fengsui/node/soc/compromise"
 	"fengsui/node/soc/compromise/fact"
 	"fengsui/node/soc/compromise/lead"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/lwwstore/observation"
 )
 
@@ -130,7 +131,7 @@ func (s *leadSender) searchItems(ctx context.Context, items []*watch.Item, reque
 	for _, item := range items {
 		key := item.Key
 		if item.HasSubdomains {
-			key.Kind = domainWithSubdomains
+			key.Kind = past.DomainWithSubdomains
 		}
 		if isSearchable(key) {
 			request.Keys = append(request.Keys, key)
@@ -138,14 +139,15 @@ func (s *leadSender) searchItems(ctx context.Context, items []*watch.Item, reque
 		}
 	}
 	results := map[fact.Key]*Result{}
-	for key, result := range Search(ctx, s.cfg.Query, request) {
+	found, _ := Search(ctx, s.cfg.Query, request)
+	for key, result := range found {
 		results[toPublicKey(key)] = result
 	}
 	return results
 }
 
 func (s *leadSender) readHistories(ctx context.Context, items []*watch.Item, reporters map[fact.Key][]fact.HostMatch) {
-	results := s.searchItems(ctx, items, Request{Since: time.Now().Add(-lookBack), Deadline: historyDeadline})
+	results := s.searchItems(ctx, items, Request{Request: past.Request{Since: time.Now().Add(-recentPeriod), Deadline: historyDeadline}})
 	for _, item := range items {
 		result := cmp.Or(results[item.Key], &Result{})
 		found := result.Found[s.cfg.Site]
@@ -217,7 +219,7 @@ func (g *lookBackJob) pass(ctx context.Context) (time.Duration, error) {
 			since = timeutil.Earlier(since, g.findSince(key))
 		}
 	}
-	if err := g.lookBack(ctx, batch, timeutil.Later(since, time.Now().Add(-retention))); err != nil {
+	if err := g.lookBack(ctx, batch, since); err != nil {
 		return 0, err
 	}
 	if len(g.due) > 0 || g.isStored {
@@ -259,7 +261,8 @@ func (g *lookBackJob) queueNewItems() error {
 }
 
 func (g *lookBackJob) lookBack(ctx context.Context, items []*watch.Item, since time.Time) error {
-	results := g.searchItems(ctx, items, Request{Since: since, Deadline: siteDeadline, InAnyCase: true, MaxMatches: maxOwnMatches})
+	request := past.Request{Since: since, Deadline: siteDeadline, InAnyCase: true}
+	results := g.searchItems(ctx, items, Request{Request: request, MaxMatches: maxOwnMatches})
 	err := g.sendLeads(ctx, slices.Collect(maps.Keys(results)), func(key fact.Key, _ Address) ([]fact.HostMatch, bool) {
 		return results[key].Found[g.cfg.Site].Matches, len(results[key].OtherNames) > 0
 	})
@@ -267,7 +270,7 @@ func (g *lookBackJob) lookBack(ctx context.Context, items []*watch.Item, since t
 		return err
 	}
 	for _, item := range items {
-		if result := results[item.Key]; result != nil && (result.Err != nil || result.Gaps[g.cfg.Site] == Pending) {
+		if result := results[item.Key]; result != nil && result.Cover(g.cfg.Site).Gap == past.Pending {
 			r := g.due[item.Key]
 			r.dueAt = time.Now().Add(r.backoff.Next())
 		} else {

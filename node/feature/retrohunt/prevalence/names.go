@@ -8,9 +8,9 @@ import (
 	"time"
 
 	"fengsui/gmcrypto/identity"
-	"fengsui/node/api"
 	"fengsui/node/feature/retrohunt/watch"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 )
 
 const (
@@ -37,18 +37,19 @@ type naming struct {
 }
 
 // newNaming returns nil for a fact that is the same under any name. The methods accept that.
-func newNaming(key fact.Key, known Address, sets map[identity.Site]*hostSet) *naming {
+func newNaming(key fact.Key, known Address, sets map[identity.Site]*past.HostSet) *naming {
 	if key.Kind != fact.Address {
 		return nil
 	}
 	n := &naming{Address: known, resolved: map[string]bool{}, asked: map[string]bool{}}
 	for _, set := range sets {
-		for c := range set.periods {
+		for c := range set.Contacts {
 			switch {
-			case c.via == watch.Lookup:
-				n.resolved[c.name] = true
-			case c.hasName():
-				n.asked[c.name] = true
+			case c.Host == past.Host{}:
+			case c.Via == past.ViaLookup:
+				n.resolved[c.Name] = true
+			case hasName(c):
+				n.asked[c.Name] = true
 			}
 		}
 	}
@@ -65,20 +66,10 @@ func newNaming(key fact.Key, known Address, sets map[identity.Site]*hostSet) *na
 	return n
 }
 
-// describeContact returns how the host of a row has reached an address.
-func describeContact(field string, row api.Event) contact {
-	if slices.Contains(watch.AnswerFields, field) {
-		return contact{name: watch.NormalizeName(row["dns.question.name"]), via: watch.Lookup}
-	}
-	c := contact{port: watch.ParsePort(row["destination.port"])}
-	c.name, c.via = watch.ChooseName(row["url.domain"], row["tls.client.server_name"])
-	return c
-}
-
 // hasName is false for a host that has asked for the bare address.
-func (c contact) hasName() bool {
-	_, err := netip.ParseAddr(c.name)
-	return c.name != "" && err != nil
+func hasName(c past.Contact) bool {
+	_, err := netip.ParseAddr(c.Name)
+	return c.Name != "" && err != nil
 }
 
 // addName keeps the first names in alphabetical order, and does not modify the list.
@@ -91,7 +82,7 @@ func addName(names []string, name string) []string {
 }
 
 // learnFromReporters takes the names that the compromised hosts have asked for at the time of their evidence.
-func (n *naming) learnFromReporters(sets map[identity.Site]*hostSet) {
+func (n *naming) learnFromReporters(sets map[identity.Site]*past.HostSet) {
 	bySite := map[identity.Site][]fact.HostMatch{}
 	for _, r := range n.Reporters {
 		bySite[r.Site] = append(bySite[r.Site], r)
@@ -100,17 +91,17 @@ func (n *naming) learnFromReporters(sets map[identity.Site]*hostSet) {
 		if sets[site] == nil {
 			continue
 		}
-		for c, seen := range sets[site].periods {
+		for c, seen := range sets[site].Contacts {
 			isEvidence := func(r fact.HostMatch) bool {
-				isNear := !seen.first.After(r.First.Add(nameWindow)) && !seen.last.Before(r.First.Add(-nameWindow))
-				return isNear && isSameHost(r, fact.HostMatch{Site: site, Address: c.host.address, Name: c.host.name})
+				isNear := !seen.First.After(r.First.Add(nameWindow)) && !seen.Last.Before(r.First.Add(-nameWindow))
+				return isNear && isSameHost(r, fact.HostMatch{Site: site, Address: c.Host.Address, Name: c.Host.Name})
 			}
 			switch {
-			case !c.hasName() || !slices.ContainsFunc(reporters, isEvidence):
-			case n.resolved[c.name]:
-				n.Names = addName(n.Names, c.name)
+			case !hasName(c) || !slices.ContainsFunc(reporters, isEvidence):
+			case n.resolved[c.Name]:
+				n.Names = addName(n.Names, c.Name)
 			default:
-				n.Claims = addName(n.Claims, c.name)
+				n.Claims = addName(n.Claims, c.Name)
 			}
 		}
 	}
@@ -127,32 +118,32 @@ const (
 )
 
 // relateName judges a name that a host has asked for.
-func (n *naming) relateName(c contact) relation {
+func (n *naming) relateName(c past.Contact) relation {
 	isNameBased := n.IsShared || len(n.Names)+len(n.Claims) > 0 || len(n.asked) > 1
 	switch {
-	case !c.hasName(), slices.Contains(n.Claims, c.name):
+	case !hasName(c), slices.Contains(n.Claims, c.Name):
 		return byAddress
-	case slices.Contains(n.Names, c.name), n.IsFact != nil && n.IsFact(c.name):
+	case slices.Contains(n.Names, c.Name), n.IsFact != nil && n.IsFact(c.Name):
 		return byFact
 	// A program may send any Host to a bare address. Nothing shows that this server has names at all.
-	case c.via == watch.Request && !n.resolved[c.name] && !isNameBased:
+	case c.Via == past.ViaRequest && !n.resolved[c.Name] && !isNameBased:
 		return byAddress
 	}
 	return byOtherName
 }
 
 // relate judges one of the contacts of a host.
-func (n *naming) relate(c contact, all []contact) relation {
-	port := strconv.Itoa(int(c.port))
+func (n *naming) relate(c past.Contact, all []past.Contact) relation {
+	port := strconv.Itoa(int(c.Port))
 	switch {
-	case c.via == watch.Lookup:
+	case c.Via == past.ViaLookup:
 		return unrelated
 	case n.IgnoresNames:
 		return byAddress
-	case c.via != watch.Unnamed:
+	case c.Via != past.Unnamed:
 		return n.relateName(c)
-	case slices.ContainsFunc(all, func(other contact) bool {
-		return other.port == c.port && other.via != watch.Unnamed && other.via != watch.Lookup
+	case slices.ContainsFunc(all, func(other past.Contact) bool {
+		return other.Port == c.Port && other.Via != past.Unnamed && other.Via != past.ViaLookup
 	}):
 		return unrelated // it is the connection of that request
 	case port == n.Port && !fact.IsWebPort(port): // such a service is the same under any name
@@ -160,7 +151,7 @@ func (n *naming) relate(c contact, all []contact) relation {
 	}
 	closest := unrelated
 	for _, other := range all {
-		if other.via == watch.Lookup {
+		if other.Via == past.ViaLookup {
 			closest = max(closest, n.relateName(other))
 		}
 	}
@@ -170,34 +161,36 @@ func (n *naming) relate(c contact, all []contact) relation {
 	return cmp.Or(closest, byAddress)
 }
 
-func (n *naming) keepRelated(contacts []contact, least relation) []contact {
+func (n *naming) keepRelated(contacts []past.Contact, least relation) []past.Contact {
 	if n == nil {
 		return contacts
 	}
-	return slices.DeleteFunc(slices.Clone(contacts), func(c contact) bool { return n.relate(c, contacts) < least })
+	return slices.DeleteFunc(slices.Clone(contacts), func(c past.Contact) bool { return n.relate(c, contacts) < least })
 }
 
 // keepCounted returns the contacts by which a host counts as having the fact.
-func (n *naming) keepCounted(contacts []contact) []contact { return n.keepRelated(contacts, byFact) }
+func (n *naming) keepCounted(contacts []past.Contact) []past.Contact {
+	return n.keepRelated(contacts, byFact)
+}
 
 // keepMatching returns the contacts for which a host gets a lead.
-func (n *naming) keepMatching(contacts []contact) []contact {
+func (n *naming) keepMatching(contacts []past.Contact) []past.Contact {
 	return n.keepRelated(contacts, byAddress)
 }
 
 // findOtherNames returns the names for which hosts have come to the address and no further. If there are any, the
 // address is shared from now on.
-func (n *naming) findOtherNames(sets map[identity.Site]*hostSet) (names []string) {
+func (n *naming) findOtherNames(sets map[identity.Site]*past.HostSet) (names []string) {
 	if n == nil || n.IgnoresNames {
 		return nil
 	}
 	for _, set := range sets {
-		for _, contacts := range set.groupContacts() {
+		for _, contacts := range set.GroupContacts() {
 			if len(n.keepCounted(contacts)) > 0 || len(n.keepRelated(contacts, byOtherName)) == 0 {
 				continue
 			}
 			for _, c := range contacts {
-				names = addName(names, c.name)
+				names = addName(names, c.Name)
 			}
 		}
 	}

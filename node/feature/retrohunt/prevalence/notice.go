@@ -3,20 +3,17 @@ package prevalence
 import (
 	"context"
 	"fmt"
-	"net/netip"
 	"slices"
-	"strings"
 	"time"
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/flat"
 	"fengsui/analyze/intel/notice"
-	"fengsui/analyze/intel/threat"
 	"fengsui/federation/task"
 	"fengsui/internal/netrange"
 	"fengsui/node/api"
 	"fengsui/node/soc/compromise/fact"
-	"fengsui/node/soc/compromise/trace"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -47,53 +44,10 @@ type NoticeResult struct {
 
 // toPublicKey replaces the kind that only this package knows.
 func toPublicKey(key fact.Key) fact.Key {
-	if key.Kind == domainWithSubdomains {
+	if key.Kind == past.DomainWithSubdomains {
 		key.Kind = fact.Domain
 	}
 	return key
-}
-
-// listIndicatorKeys returns the facts to search for a hostile value, or nil if stored events cannot show it.
-func listIndicatorKeys(o threat.Observable) (keys []fact.Key) {
-	host := o.Host()
-	switch o.Kind {
-	case threat.Network:
-		return []fact.Key{{Kind: network, Value: o.Value}}
-	case threat.IP, threat.IPPort:
-		keys = []fact.Key{{Kind: fact.Address, Value: host}}
-	case threat.Domain, threat.DomainPort:
-		keys = []fact.Key{{Kind: domainWithSubdomains, Value: host}}
-	case "md5", "sha1", "sha256", "sm3":
-		keys = []fact.Key{{Kind: fact.Digest, Value: o.Value}}
-	case threat.URL:
-		keys = []fact.Key{{Kind: fact.URL, Value: o.Value}}
-		// A name may serve harmless pages too, but nobody visits a bare address for those.
-		if _, err := netip.ParseAddr(host); err == nil {
-			keys = append(keys, fact.Key{Kind: fact.Address, Value: host})
-		} else if standsForServer(o.Value) && !trace.IsPublicService(host) {
-			keys = append(keys, fact.Key{Kind: fact.Domain, Value: host})
-		}
-	}
-	return slices.DeleteFunc(keys, func(key fact.Key) bool { return !isSearchable(key) })
-}
-
-// listCandidateKeys returns the facts to search for a value of a notice.
-func listCandidateKeys(c notice.Candidate) (keys []fact.Key) {
-	for _, o := range c.Observables() {
-		keys = append(keys, listIndicatorKeys(o)...)
-	}
-	return keys
-}
-
-// CanSearch reports whether stored events can show a value of a notice.
-func CanSearch(c notice.Candidate) bool { return len(listCandidateKeys(c)) > 0 }
-
-// standsForServer reports whether a URL is also searched by the name of its server. Traffic shows only the name for an
-// encrypted page, and for a protocol such as a mining pool's.
-func standsForServer(url string) bool {
-	scheme, rest, _ := strings.Cut(url, "://")
-	_, page, _ := strings.Cut(rest, "/")
-	return scheme != "http" || page == ""
 }
 
 // CheckSharing refuses a notice that must not leave the site.
@@ -104,11 +58,18 @@ func CheckSharing(reading notice.Reading) error {
 	return nil
 }
 
-// expandNetworks replaces networks by their addresses, because a lead names one. It returns nil if they are too many.
-func expandNetworks(keys []fact.Key) (expanded []fact.Key) {
+// listCandidateKeys returns the facts to search for a value of a notice. It replaces networks by their addresses, because
+// a lead names one, and returns nil if they are too many.
+func listCandidateKeys(c notice.Candidate) (expanded []fact.Key) {
+	var keys []fact.Key
+	for _, value := range c.Observables() {
+		keys = append(keys, past.ListKeys(value)...)
+	}
 	for _, key := range keys {
-		if key.Kind != network {
+		if isSearchable(key) {
 			expanded = append(expanded, key)
+		}
+		if key.Kind != past.Network {
 			continue
 		}
 		prefix := netrange.ParseUnmapped(key.Value).Masked()
@@ -136,7 +97,7 @@ func parseNotice(text string, options notice.Options) (keys []fact.Key, result N
 			result.Faults = append(result.Faults, fault)
 			continue
 		}
-		searchable := expandNetworks(listCandidateKeys(c))
+		searchable := listCandidateKeys(c)
 		if len(searchable) == 0 {
 			result.Skipped = append(result.Skipped, c.Value)
 		}
@@ -160,7 +121,7 @@ func parseNotice(text string, options notice.Options) (keys []fact.Key, result N
 // dropCoveredDomains omits the names that are searched with their subdomains anyway. keys must be sorted.
 func dropCoveredDomains(keys []fact.Key) []fact.Key {
 	return slices.DeleteFunc(slices.Clone(keys), func(key fact.Key) bool {
-		_, isCovered := slices.BinarySearchFunc(keys, fact.Key{Kind: domainWithSubdomains, Value: key.Value}, compareKeys)
+		_, isCovered := slices.BinarySearchFunc(keys, fact.Key{Kind: past.DomainWithSubdomains, Value: key.Value}, compareKeys)
 		return key.Kind == fact.Domain && isCovered
 	})
 }
@@ -213,7 +174,7 @@ func (svc *Service) SearchNotice(ctx context.Context, text string, options notic
 	}
 	isWaiting := func(key fact.Key) bool {
 		e := svc.findEntry(key)
-		return e == nil || e.Prevalence.Exclusion == "" && (e.SearchedAt.Before(entered.At) || e.isAwaitingCensus())
+		return e == nil || e.Prevalence.Exclusion == "" && (e.SearchedAt.Before(entered.At) || e.lacksOlder() || e.isAwaitingCensus())
 	}
 	for slices.ContainsFunc(keys, isWaiting) && time.Since(entered.At) < noticeWait {
 		if !task.Sleep(ctx, noticePollInterval) {

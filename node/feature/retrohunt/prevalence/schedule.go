@@ -7,12 +7,10 @@ import (
 	"slices"
 	"time"
 
-	"golang.org/x/time/rate"
-
 	"fengsui/federation/task"
 	"fengsui/gmcrypto/identity"
-	"fengsui/internal/timeutil"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 )
 
 const (
@@ -32,15 +30,12 @@ const (
 // scheduler holds the state of the job that searches the whole tree.
 type scheduler struct {
 	*Service
-	batches      *rate.Limiter
 	logPosition  uint64
 	restUntil    time.Time
 	waitingSince map[fact.Key]time.Time
 }
 
-func (svc *Service) newScheduler() *scheduler {
-	return &scheduler{Service: svc, batches: rate.NewLimiter(rate.Every(batchInterval), batchBurst)}
-}
+func (svc *Service) newScheduler() *scheduler { return &scheduler{Service: svc} }
 
 func (s *scheduler) pass(ctx context.Context) (time.Duration, error) {
 	if err := s.receiveReports(); err != nil {
@@ -96,7 +91,7 @@ func (e *Entry) isDue(d *demand) bool {
 
 // newRequest returns a search for the facts of some entries, without its scope and deadline.
 func newRequest(entries []*Entry, demands map[fact.Key]*demand) Request {
-	request := Request{Keys: listKeys(entries), Since: time.Now().Add(-lookBack), InAnyCase: true, Addresses: map[fact.Key]Address{}}
+	request := Request{Request: past.Request{Keys: listKeys(entries), InAnyCase: true}, Addresses: map[fact.Key]Address{}}
 	for _, e := range entries {
 		request.Addresses[e.Key] = Address{Server: e.Server}
 		if d := demands[e.Key.Fold()]; d != nil && e.Key.Kind == fact.Address {
@@ -106,12 +101,14 @@ func newRequest(entries []*Entry, demands map[fact.Key]*demand) Request {
 	return request
 }
 
+// searchTree searches the last 30 days, so that the first leads wait for no more.
 func (svc *Service) searchTree(ctx context.Context, batch []*Entry, demands map[fact.Key]*demand) error {
 	began := time.Now()
 	request := newRequest(batch, demands)
 	request.Scope = "subtree"
 	request.Deadline = treeDeadline
-	results := Search(ctx, svc.cfg.Query, request)
+	request.IsNewestOnly = true
+	results, _ := Search(ctx, svc.cfg.Query, request)
 	if err := ctx.Err(); err != nil {
 		return err
 	}
@@ -119,8 +116,11 @@ func (svc *Service) searchTree(ctx context.Context, batch []*Entry, demands map[
 	if err != nil {
 		return err
 	}
-	if i := slices.IndexFunc(batch, func(e *Entry) bool { return results[e.Key].Err != nil }); i >= 0 {
-		svc.cfg.Logger.Info("the stored events could not be searched", "reason", results[batch[i].Key].Err)
+	for _, result := range results {
+		if err := result.Cover(svc.cfg.Site).Err; err != nil {
+			svc.cfg.Logger.Info("the stored events could not be searched", "reason", err)
+			break
+		}
 	}
 	return svc.updateEntries(listKeys(batch), func(e *Entry) {
 		e.Rounds++
@@ -131,6 +131,53 @@ func (svc *Service) searchTree(ctx context.Context, batch []*Entry, demands map[
 			e.addResult(identity.Site(site.Site), results[e.Key], !site.Limits.ByFiles)
 		}
 	})
+}
+
+// searchOlder searches all that is kept for a batch of the facts that have had their first search.
+func (svc *Service) searchOlder(ctx context.Context) (time.Duration, error) {
+	due := slices.DeleteFunc(svc.listEntries(), func(e *Entry) bool { return !e.lacksOlder() })
+	if len(due) == 0 {
+		return idleInterval, nil
+	}
+	// Somebody waits for the facts of a notice.
+	reserve := 0.0
+	batch := slices.DeleteFunc(slices.Clone(due), func(e *Entry) bool { return e.Host != "" })
+	if len(batch) == 0 {
+		batch, reserve = due, batchBurst/2
+	}
+	if svc.batches.Tokens() < reserve+1 {
+		return batchInterval, nil
+	}
+	batch = chooseBatch(batch)
+	request := newRequest(batch, svc.loadDemands())
+	request.Scope = "subtree"
+	request.Deadline = treeDeadline
+	began := time.Now()
+	results, windows := Search(ctx, svc.cfg.Query, request)
+	svc.batches.ReserveN(time.Now(), min(windows, batchBurst))
+	if err := ctx.Err(); err != nil {
+		return 0, err
+	}
+	return passInterval, svc.updateEntries(listKeys(batch), func(e *Entry) {
+		result := results[e.Key]
+		if result == nil || e.SearchedAt.After(began) { // the entry was replaced or searched anew meanwhile
+			return
+		}
+		e.addNames(result)
+		for site, gap := range e.Gaps {
+			if gap == past.Older {
+				e.addResult(site, result, true /* canBeAsked */)
+			}
+		}
+	})
+}
+
+// loadDemands returns nil before the scheduler's first pass.
+func (svc *Service) loadDemands() map[fact.Key]*demand {
+	if shared := svc.demands.Load(); shared != nil {
+		return *shared
+	}
+	return nil
 }
 
 // gapFiller holds the state of the job that asks the sites that were missing, one at a time.
@@ -155,7 +202,7 @@ func (g *gapFiller) pass(ctx context.Context) (time.Duration, error) {
 	missing := map[identity.Site][]*Entry{}
 	for _, e := range g.listEntries() {
 		for site, gap := range e.Gaps {
-			if gap.isOpen() {
+			if gap.IsOpen() && gap != past.Older {
 				missing[site] = append(missing[site], e)
 			}
 		}
@@ -187,36 +234,31 @@ func (g *gapFiller) retrySite(ctx context.Context, site identity.Site, r *retry,
 	slices.SortFunc(keys, compareKeys)
 	r.offset %= len(keys)
 	batch := slices.Concat(keys[r.offset:], keys[:r.offset])[:min(len(keys), batchSize)]
-	hasAnswered, err := g.searchSite(ctx, site, batch)
+	hasAnswered, windows, err := g.searchSite(ctx, site, batch)
+	// The site reads no more months in a minute than if it had to read only the last.
+	rest := time.Duration(max(0, windows-1)) * gapPollInterval
 	if !hasAnswered {
 		r.offset += len(batch)
-		r.dueAt = time.Now().Add(r.backoff.Next())
+		rest += r.backoff.Next()
 	}
+	r.dueAt = time.Now().Add(rest)
 	return err
 }
 
-// searchSite searches one site, and reports whether it has answered in full for any fact.
-func (svc *Service) searchSite(ctx context.Context, site identity.Site, keys []fact.Key) (hasAnswered bool, err error) {
+// searchSite searches all that one site keeps, and reports whether it has answered in full for any fact.
+func (svc *Service) searchSite(ctx context.Context, site identity.Site, keys []fact.Key) (hasAnswered bool, windows int, err error) {
 	var entries []*Entry
-	since := time.Now()
 	for _, key := range keys {
 		if e := svc.findEntry(key); e != nil {
 			entries = append(entries, e)
-			since = timeutil.Earlier(since, e.AdmittedAt)
 		}
 	}
-	var demands map[fact.Key]*demand
-	if shared := svc.demands.Load(); shared != nil {
-		demands = *shared
-	}
-	request := newRequest(entries, demands)
+	request := newRequest(entries, svc.loadDemands())
 	request.Scope = site.String() + "!"
 	request.Deadline = siteDeadline
-	// However long the site was away, the search covers the time before the intrusion.
-	request.Since = since.Add(-lookBack)
-	results := Search(ctx, svc.cfg.Query, request)
+	results, windows := Search(ctx, svc.cfg.Query, request)
 	if err := ctx.Err(); err != nil {
-		return false, err
+		return false, windows, err
 	}
 	err = svc.updateEntries(keys, func(e *Entry) {
 		result := results[e.Key]
@@ -225,7 +267,7 @@ func (svc *Service) searchSite(ctx context.Context, site identity.Site, keys []f
 		}
 		e.addNames(result)
 		e.addResult(site, result, true /* canBeAsked */)
-		hasAnswered = hasAnswered || !e.Gaps[site].isOpen()
+		hasAnswered = hasAnswered || !e.Gaps[site].IsOpen()
 	})
-	return hasAnswered, err
+	return hasAnswered, windows, err
 }

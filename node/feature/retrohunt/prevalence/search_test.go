@@ -11,6 +11,7 @@ import (
 	"fengsui/analyze/intel/notice"
 	"fengsui/node/api"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -20,9 +21,10 @@ const testDigest = "0cc175b9c0f1b6a831c399e269772661"
 func (tree *fakeTree) findHosts(keys ...fact.Key) string {
 	tree.t.Helper()
 	query := func(_ context.Context, r api.QueryRequest) (api.QueryResult, error) { return tree.query(province, r) }
-	result := Search(tree.t.Context(), query, Request{Keys: keys, Scope: "subtree", InAnyCase: true})[keys[0]]
-	if result.Err != nil {
-		tree.t.Fatalf("%q: got %v, want a valid query", keys[0], result.Err)
+	results, _ := Search(tree.t.Context(), query, Request{Request: past.Request{Keys: keys, Scope: "subtree", InAnyCase: true}})
+	result := results[keys[0]]
+	if err := result.Cover(countyA).Err; err != nil {
+		tree.t.Fatalf("%q: got %v, want a valid query", keys[0], err)
 	}
 	var hosts []string
 	for _, match := range result.Found[countyA].Matches {
@@ -47,7 +49,7 @@ func TestEachKindOfFactFindsItsHosts(t *testing.T) {
 	addTraffic("10.0.0.53", "198.51.100.53", "dns.question.name", "bad.example")
 	addTraffic("10.0.0.3", "198.51.100.9", "url.domain", "www.bad.example", "url.path", "/a")
 	addTraffic("10.0.0.4", "198.51.100.9", "url.domain", "bad.example.cn", "url.path", "/a")
-	addTraffic("198.51.100.7", "10.0.0.81", "file.hash.md5", testDigest, fileDirection, "to_server")
+	addTraffic("198.51.100.7", "10.0.0.81", "file.hash.md5", testDigest, "fengsui.file.direction", "to_server")
 	tree.addEvent(countyA, logsql.Logs, time.Hour, "host.name", "firewall", "source.ip", "10.0.0.9", "destination.ip", controlServer.Value)
 	tree.addWindowsEvent("A", "source.ip", "10.0.0.1", "destination.ip", controlServer.Value)
 	tree.addWindowsEvent("B", "winlog.event_data.Hashes", "MD5="+strings.ToUpper(testDigest)+",IMPHASH=00")
@@ -66,7 +68,7 @@ func TestEachKindOfFactFindsItsHosts(t *testing.T) {
 	for key, want := range map[fact.Key]string{
 		controlServer: "10.0.0.9 a10.0.0.1",
 		{Kind: fact.Domain, Value: "bad.example"}:                 "10.0.0.2",
-		{Kind: domainWithSubdomains, Value: "bad.example"}:        "10.0.0.2 10.0.0.3",
+		{Kind: past.DomainWithSubdomains, Value: "bad.example"}:   "10.0.0.2 10.0.0.3",
 		{Kind: fact.URL, Value: "http://www.bad.example/a?id=1"}:  "10.0.0.3",
 		{Kind: fact.URL, Value: "http://www.bad.example/b"}:       "",
 		{Kind: fact.Digest, Value: testDigest}:                    "10.0.0.81 b",
@@ -114,16 +116,14 @@ func FuzzIntrudersTextStaysText(f *testing.F) {
 		if !isSearchable(key) {
 			return
 		}
-		for _, l := range lookups {
-			if l.kind != fact.File || l.fields[0] != "file.path" {
-				continue
+		past.Search(t.Context(), func(_ context.Context, r api.QueryRequest) (api.QueryResult, error) {
+			result, err := tree.query(province, r)
+			isOnlyThatFile := len(result.Events) == 1 && result.Events[0]["file.path"] == path
+			if strings.Contains(r.Expr, "dll.path") && (err != nil || !isOnlyThatFile) {
+				t.Errorf("%s: got %v, %v, want only that file", r.Expr, result.Events, err)
 			}
-			expr := l.buildQuery([]fact.Key{key}, true)
-			result, err := tree.query(province, api.QueryRequest{Expr: expr, Store: l.store, Scope: "subtree"})
-			if err != nil || len(result.Events) != 1 || result.Events[0]["file.path"] != path {
-				t.Errorf("%s: got %v, %v, want only that file", expr, result.Events, err)
-			}
-		}
+			return result, err
+		}, past.Request{Keys: []fact.Key{key}, Scope: "subtree"})
 	})
 }
 
@@ -141,7 +141,7 @@ func TestSharedServicesAndOrdinaryNamesAreExcluded(t *testing.T) {
 		{fact.Address, "203.0.113.53", "53", fact.Controller, ""},
 		{fact.Domain, "www.baidu.com", "", "", fact.SharedService},
 		{fact.Domain, "wpad", "", "", fact.SharedService},
-		{domainWithSubdomains, "com.cn", "", "", fact.SharedService},
+		{past.DomainWithSubdomains, "com.cn", "", "", fact.SharedService},
 		{fact.URL, "https://pan.baidu.com/s/1", "", "", ""},
 		{fact.Digest, "d41d8cd98f00b204e9800998ecf8427e", "", "", fact.OrdinaryName},
 		{fact.File, `C:\Windows\System32\cmd.exe`, "", fact.Started, fact.OrdinaryName},

@@ -13,6 +13,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"golang.org/x/time/rate"
+
 	"fengsui/analyze/engine"
 	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/task"
@@ -24,6 +26,7 @@ import (
 	"fengsui/node/soc/compromise"
 	"fengsui/node/soc/compromise/fact"
 	"fengsui/node/soc/compromise/lead"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/lwwstore"
 )
 
@@ -57,7 +60,7 @@ func OpenStorage(store *lwwstore.Store) Storage {
 
 		LookedBack: lwwstore.NewCollection[uint64](store, lwwstore.Options{Name: "watch-positions", MaxKeysPerOrigin: maxCensuses}),
 		SharedAddresses: lwwstore.NewCollection[string](store,
-			lwwstore.Options{Name: "shared-addresses", ReplicateUp: true, MaxKeysPerOrigin: maxFactsPerSite, TTL: lookBack}),
+			lwwstore.Options{Name: "shared-addresses", ReplicateUp: true, MaxKeysPerOrigin: maxFactsPerSite, TTL: recentPeriod}),
 	}
 }
 
@@ -73,7 +76,7 @@ type Config struct {
 	// HashKey turns a text into a key that may be stored unencrypted.
 	HashKey func(text string) string
 
-	Query        QueryFunc
+	Query        past.QueryFunc
 	ListHosts    func() ([]compromise.HostFacts, error)
 	WatchHosts   background.Watch
 	FindHostSite FindSiteFunc
@@ -99,9 +102,11 @@ type Config struct {
 type Service struct {
 	cfg     Config
 	refused atomic.Uint64
+	// batches is the budget of all searches of the tree.
+	batches *rate.Limiter
 	// Each job is signalled when a collection changes.
 	wakeScheduler, wakeGapFiller, wakeCensus chan struct{}
-	wakeIssuer, wakeLookBack                 chan struct{}
+	wakeIssuer, wakeLookBack, wakeOlder      chan struct{}
 	// demands holds those of the scheduler's last pass, and is nil before the first of a term.
 	demands atomic.Pointer[map[fact.Key]*demand]
 
@@ -124,9 +129,11 @@ type Service struct {
 // New loads the stored results.
 func New(cfg Config) (*Service, error) {
 	svc := &Service{cfg: cfg, entries: map[fact.Key]*Entry{}, received: map[fact.Key]Report{}, censuses: map[identity.Site]Census{}}
+	svc.batches = rate.NewLimiter(rate.Every(batchInterval), batchBurst)
 	svc.wakeScheduler = make(chan struct{}, 1)
 	svc.wakeGapFiller = make(chan struct{}, 1)
 	svc.wakeCensus = make(chan struct{}, 1)
+	svc.wakeOlder = make(chan struct{}, 1)
 	svc.wakeIssuer = make(chan struct{}, 1)
 	svc.wakeLookBack = make(chan struct{}, 1)
 	svc.hits = newHitBuffer()
@@ -158,6 +165,7 @@ func mirrorCollection[K comparable, V any](svc *Service, from *lwwstore.Collecti
 		}
 		task.Signal(svc.wakeScheduler)
 		task.Signal(svc.wakeGapFiller)
+		task.Signal(svc.wakeOlder)
 		task.Signal(svc.wakeCensus)
 	})
 }
@@ -174,6 +182,11 @@ func (svc *Service) ListJobs() []background.Job {
 		Name:  "search the sites that were missing",
 		Pass:  svc.newGapFiller().pass,
 		Watch: []background.Watch{background.OnSignal(svc.wakeGapFiller)},
+		Pause: passInterval,
+	}, {
+		Name:  "search the older months",
+		Pass:  svc.searchOlder,
+		Watch: []background.Watch{background.OnSignal(svc.wakeOlder)},
 		Pause: passInterval,
 	}, {
 		Name:  "count the hosts of sites",

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/federation/task"
@@ -244,4 +245,34 @@ func TestTheAddressOfAPublicServiceIsNeverRare(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestLeadsComeFromTheLastMonthFirstAndThenFromAllThatIsKept(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tree := newFakeTree(t)
+		tree.convictHost(countyA, controlServer)
+		tree.connectHosts(countyB, 1, controlServer.Value, day)
+		tree.connectHosts(countyC, 1, controlServer.Value, 45*day)
+		tree.connectHosts(countyD, 1, controlServer.Value, 180*day)
+		top := tree.openSite(province, false /* hasParent */)
+		// Earlier searches have used up all but the part of the budget that is kept for new facts.
+		top.batches.AllowN(time.Now(), batchBurst/2)
+		top.runFor(1)
+		tree.checkLeads("440106 10.0.0.1")
+		top.checkPrevalence(controlServer, "hosts 2/2, sites 2/6, named 1, pending [440303 440304], not searched []")
+
+		top.runFor(int(3 * batchInterval / time.Second))
+		tree.checkLeads("440106 10.0.0.1", "440303 10.0.0.1", "440304 10.0.0.1")
+		if p, _ := top.Find(controlServer); p.MissingSites != 0 {
+			t.Errorf("got %d missing sites, want none", p.MissingSites)
+		}
+		if got := top.batches.Tokens(); got >= batchBurst/2 {
+			t.Errorf("got a budget of %.1f batches, want each of three months charged", got)
+		}
+		searches := tree.searches.Load()
+		top.runFor(int(2 * idleInterval / time.Second))
+		if got := tree.searches.Load() - searches; got != 0 {
+			t.Errorf("got %d queries without a new fact, want none", got)
+		}
+	})
 }

@@ -78,7 +78,7 @@ func newFakeTree(t *testing.T) *fakeTree {
 }
 
 func (tree *fakeTree) addEvent(site identity.Site, store string, age time.Duration, pairs ...string) {
-	fields := map[string]string{nodeField: site.String() + "/n1"}
+	fields := map[string]string{"fengsui.node": site.String() + "/n1"}
 	for pair := range slices.Chunk(pairs, 2) {
 		fields[pair[0]] = pair[1]
 	}
@@ -107,19 +107,21 @@ func (tree *fakeTree) query(asker identity.Site, r api.QueryRequest) (result api
 		return result, err
 	}
 	// A node refuses a long range only for a query without a filter.
-	limits := siemsearch.Limits{Range: lookBack}
+	limits := siemsearch.Limits{Range: 31 * day}
 	if err := limits.Check(&wire.Query{Store: r.Store, Expr: encoded.Text, Since: timeutil.ToNanos(r.Since)}, time.Now()); err != nil {
 		return result, err
 	}
-	plan, err := groups.ParsePlan(encoded.Text)
-	if err != nil {
-		return result, err
+	plan := &logsql.Plan{Filter: encoded.Text}
+	if r.Step == 0 {
+		if plan, err = groups.ParsePlan(encoded.Text); err != nil {
+			return result, err
+		}
 	}
 	filter, err := logsql.ParseFilter(plan.Filter, time.Now())
 	if err != nil {
 		return result, err
 	}
-	if r.Scope == "subtree" {
+	if r.Scope == "subtree" && r.Step == 0 {
 		tree.searches.Add(1)
 	}
 	for _, site := range tree.listSites(asker) {
@@ -129,7 +131,13 @@ func (tree *fakeTree) query(asker identity.Site, r api.QueryRequest) (result api
 		answer := api.SiteAnswer{Site: site.Site, Status: tree.statuses[identity.Site(site.Site)]}
 		result.Complete = answer.Status == "answered"
 		for _, e := range tree.events {
-			if !result.Complete || e.site.String() != site.Site || e.store != r.Store || e.at.Before(r.Since) || !filter.Match(e.toRow()) {
+			isInPeriod := !e.at.Before(r.Since) && (r.Until.IsZero() || e.at.Before(r.Until))
+			if !result.Complete || e.site.String() != site.Site || e.store != r.Store || !isInPeriod || !filter.Match(e.toRow()) {
+				continue
+			}
+			answer.Rows++
+			if r.Step > 0 {
+				result.Steps = append(result.Steps, api.StepCount{At: e.at.Truncate(r.Step), Count: 1})
 				continue
 			}
 			group := api.Event{"earliest": e.at.Format(time.RFC3339Nano), "latest": e.at.Format(time.RFC3339Nano)}
@@ -137,7 +145,6 @@ func (tree *fakeTree) query(asker identity.Site, r api.QueryRequest) (result api
 				group[key.Name] = e.fields[key.Name]
 			}
 			result.Events = append(result.Events, group)
-			answer.Rows++
 		}
 		if gaps := tree.gaps[identity.Site(site.Site)]; gaps != nil {
 			answer.Status, answer.Gaps, result.Complete = "partial", gaps, false

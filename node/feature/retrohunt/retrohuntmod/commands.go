@@ -17,7 +17,7 @@ import (
 const maxRuleFileBytes = 64 << 10
 
 const huntFlagsHelp = `
---since, --until  the period, as a time or an age such as 72h; the default is 7 days for a rule, and a year for an indicator
+--since, --until  the period, as a time or an age such as 72h; the default is 7 days for a rule, and all that is kept for an indicator
 --scope SCOPE     subtree (the default), site, or the code of a site
 --defer DURATION  leave deferred queries open for the sites that are offline; they collect the events that may match
 The exit code is 1 if a site's result is incomplete.`

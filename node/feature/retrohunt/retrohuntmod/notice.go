@@ -55,7 +55,7 @@ func (m *Module) LoadNoticeOptions() notice.Options {
 
 func huntNoticeCommand() command.Command {
 	return command.ForNode("intel hunt-notice", "FILE [--json]", 1, 1, "find the hosts that have met the indicators of a notice",
-		`Searches the last 30 days of all sites for the addresses, domains, URLs and file digests in a text; - is standard input.
+		`Searches all that the sites keep for the addresses, domains, URLs and file digests in a text; - is standard input.
 The hosts of a rare indicator become suspects at their own sites. A site that is offline is searched when it returns.
 The exit code is 1 if the result is incomplete.
 

@@ -17,8 +17,8 @@ import (
 	"fengsui/capture/proto/http"
 	"fengsui/capture/proto/smtp"
 	"fengsui/capture/proto/tls"
-	"fengsui/node/feature/threatintel/hunt"
 	"fengsui/node/soc/compromise/fact"
+	"fengsui/node/soc/past"
 )
 
 // recheckInterval is the number of packets after which a flow's server is looked up again. A connection may be older
@@ -35,7 +35,7 @@ type Hit struct {
 	// These say how the host has reached an address.
 	Port uint16
 	Name string
-	Via  Via
+	Via  past.Via
 }
 
 // compiledList is immutable.
@@ -106,12 +106,13 @@ func (d *Detector) reportMatch(a *alert.Alert, hit Hit) {
 	if part := a.Metadata[alert.LabelMail]; len(part) > 0 && part[0] != intel.MailAttachment {
 		return
 	}
-	seen := NormalizeName(strings.Join(a.Metadata["seen"], ""))
+	seen := past.NormalizeName(strings.Join(a.Metadata["seen"], ""))
 	for _, item := range d.list.Load().byIndicator[a.Indicator] {
 		hit.Fact = item.Key
 		switch item.Kind {
 		case fact.Address: // the host has asked a proxy for it
-			d.reportHit(Hit{Fact: item.Key, Client: hit.Client, Host: hit.Host, Server: hit.Server, Name: item.Value, Via: Request}, a.Time)
+			request := Hit{Fact: item.Key, Client: hit.Client, Host: hit.Host, Server: hit.Server, Name: item.Value, Via: past.ViaRequest}
+			d.reportHit(request, a.Time)
 		case fact.Domain:
 			if item.HasSubdomains || seen == item.Value {
 				d.reportHit(hit, a.Time)
@@ -134,9 +135,9 @@ func (d *Detector) reportHit(hit Hit, at time.Time) {
 // reportAddress reports a contact with an address of the list, or its lookup.
 func (d *Detector) reportAddress(indicator *intel.Indicator, hit Hit, at time.Time) {
 	hit.Fact = fact.Key{Kind: fact.Address, Value: indicator.Value}
-	hit.Name = NormalizeName(hit.Name)
+	hit.Name = past.NormalizeName(hit.Name)
 	if hit.Name == "" {
-		hit.Via = Unnamed
+		hit.Via = past.Unnamed
 	}
 	d.reportHit(hit, at)
 }
@@ -160,20 +161,20 @@ type inspector struct {
 // Packet implements [engine.Inspector].
 func (in *inspector) Packet(p *packet.Packet, f *flow.Flow, dir flow.Direction) {
 	if f != nil && dir == flow.ToServer && f.Count[flow.ToServer].Packets%recheckInterval == 1 {
-		in.checkServer(f, nil, Unnamed, p.Time)
+		in.checkServer(f, nil, past.Unnamed, p.Time)
 	}
 }
 
 // FlowEnd implements [engine.Inspector].
 func (in *inspector) FlowEnd(f *flow.Flow) {
-	in.checkServer(f, nil, Unnamed, f.Last)
+	in.checkServer(f, nil, past.Unnamed, f.Last)
 	in.Inspector.FlowEnd(f)
 }
 
-func (in *inspector) checkServer(f *flow.Flow, name []byte, via Via, at time.Time) {
+func (in *inspector) checkServer(f *flow.Flow, name []byte, via past.Via, at time.Time) {
 	indicator := in.detector.FindAddr(f.Server.Addr())
 	// The name of a flow that is older than the list may have passed unseen.
-	if indicator == nil || via == Unnamed && (f.App == flow.AppHTTP || f.App == flow.AppTLS) {
+	if indicator == nil || via == past.Unnamed && (f.App == flow.AppHTTP || f.App == flow.AppTLS) {
 		return
 	}
 	hit := Hit{Client: f.Client.Addr().Unmap(), Port: f.Server.Port(), Name: string(name), Via: via}
@@ -185,11 +186,11 @@ func (in *inspector) Transaction(p *packet.Packet, f *flow.Flow, dir flow.Direct
 	switch t := tx.(type) {
 	case *http.Transaction:
 		if dir == flow.ToServer && t.RequestSeen && len(t.Request.Host) > 0 {
-			in.checkServer(f, t.Request.Host, Request, p.Time)
+			in.checkServer(f, t.Request.Host, past.ViaRequest, p.Time)
 		}
 	case *tls.Transaction:
 		if dir == flow.ToServer && t.Client.Seen {
-			in.checkServer(f, t.Client.SNI, Handshake, p.Time)
+			in.checkServer(f, t.Client.SNI, past.ViaHandshake, p.Time)
 		}
 	case *dns.Transaction:
 		in.checkAnswers(f, t, p.Time)
@@ -208,7 +209,8 @@ func (in *inspector) checkAnswers(f *flow.Flow, t *dns.Transaction, at time.Time
 			continue
 		}
 		if indicator := in.detector.FindAddr(address); indicator != nil {
-			in.detector.reportAddress(indicator, Hit{Client: f.Client.Addr().Unmap(), Name: string(t.Questions[0].Name), Via: Lookup}, at)
+			hit := Hit{Client: f.Client.Addr().Unmap(), Name: string(t.Questions[0].Name), Via: past.ViaLookup}
+			in.detector.reportAddress(indicator, hit, at)
 		}
 	}
 }
@@ -267,7 +269,7 @@ func (ev *evaluator) Event(e *event.Event) {
 }
 
 func (ev *evaluator) newHit() (hit Hit) {
-	hit.Client, hit.Host = hunt.FindClient(ev.event)
+	hit.Client, hit.Host = past.FindClient(ev.event)
 	return hit
 }
 
@@ -277,17 +279,17 @@ func (ev *evaluator) checkServer(e *event.Event) {
 		return
 	}
 	hit := ev.newHit()
-	hit.Port = ParsePort(e.Text(event.DestinationPort))
-	hit.Name, hit.Via = ChooseName(e.Text(event.URLDomain), e.Text(event.TLSClientServerName))
+	hit.Port = past.ParsePort(e.Text(event.DestinationPort))
+	hit.Name, hit.Via = past.ChooseName(e.Text(event.URLDomain), e.Text(event.TLSClientServerName))
 	ev.detector.reportAddress(indicator, hit, e.When())
 }
 
 func (ev *evaluator) checkAnswers(e *event.Event) {
-	for _, field := range AnswerFields {
-		for address := range EachResolved(e.TextOf(field)) {
+	for _, field := range past.AnswerFields {
+		for address := range past.EachResolved(e.TextOf(field)) {
 			if indicator := ev.detector.FindAddr(address); indicator != nil {
 				hit := ev.newHit()
-				hit.Name, hit.Via = e.Text(event.DNSQuestionName), Lookup
+				hit.Name, hit.Via = e.Text(event.DNSQuestionName), past.ViaLookup
 				ev.detector.reportAddress(indicator, hit, e.When())
 			}
 		}

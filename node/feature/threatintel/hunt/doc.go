@@ -1,7 +1,6 @@
-// Package hunt searches a node's event store for past occurrences of indicators (retro-hunting).
+// Package hunt lets a node search its own event store for new indicators.
 //
-// The store groups and counts events by the fields in which indicators can occur. The caller evaluates each group as it
-// would a live event, so that past and present events are matched by the same code. For a few values, the query names
-// them and the store uses its indexes. For many values, the store returns every group, a week at a time, which costs
-// the same for ten thousand indicators as for ten million.
+// Package past searches for the values, through [NewQuery]. A feed may have more values than a query can name. [Sweep]
+// then lists every value that the events have, which costs the same for ten thousand indicators as for ten million, and
+// only those that occur are searched.
 package hunt

@@ -35,6 +35,14 @@ func (m *Module) QueryIndicators(ctx context.Context, r api.QueryRequest) (api.Q
 	})
 }
 
+// QueryStatistics runs statistics that the caller's audited search needs. Only a summary of their rows reaches the caller,
+// so they may be more than a page.
+func (m *Module) QueryStatistics(ctx context.Context, r api.QueryRequest) (api.QueryResult, error) {
+	limits, callerKey := limitsFor(api.CallerOf(ctx))
+	limits.Rows = wire.QueryRowsMax
+	return m.runLimitedQuery(ctx, r, limits, callerKey, m.Ask)
+}
+
 func (m *Module) runSystemQuery(
 	ctx context.Context, r api.QueryRequest, ask func(context.Context, *wire.Query) (*query.Answer, error),
 ) (api.QueryResult, error) {

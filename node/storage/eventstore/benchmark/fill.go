@@ -8,11 +8,16 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// Fill stores synthetic traffic of the last 20 hours, and waits for the merges.
-func Fill(ctx context.Context, store *victorialogs.Store, rows int) error {
-	m := &measurement{Config: Config{Rows: rows, Progress: func(string) {}}, store: store, newestEventTime: time.Now()}
-	if err := m.forEachBatch(func(b *event.Batch) error { return store.Insert(ctx, event.ClassTraffic, b) }); err != nil {
-		return err
+// Fill stores synthetic traffic evenly over a span that ends now, and waits for the merges.
+func Fill(ctx context.Context, store *victorialogs.Store, rows int, span time.Duration) error {
+	g := newGenerator(rows, time.Now(), false /* communityID */)
+	g.start, g.step = time.Now().Add(-span), span/time.Duration(rows)
+	var b event.Batch
+	for g.generated < rows {
+		g.fill(&b, min(batchRows, rows-g.generated))
+		if err := store.Insert(ctx, event.ClassTraffic, &b); err != nil {
+			return err
+		}
 	}
-	return m.waitForMerges(ctx, event.ClassTraffic)
+	return (&measurement{store: store}).waitForMerges(ctx, event.ClassTraffic)
 }

@@ -1,4 +1,4 @@
-package hunt
+package past
 
 import (
 	"net/netip"
@@ -7,15 +7,10 @@ import (
 	"fengsui/capture/event"
 )
 
-// ListHostFields returns the fields from which [hostmap.HostOf] tells the host of a log event.
-func ListHostFields() []string {
-	return []string{
-		"winlog.computer_name", "host.name", "event.dataset", "event.category", "observer.vendor", "observer.hostname", "fengsui.sender",
-	}
+// hostFields are those from which [hostmap.HostOf] tells the host of a log event. The list is read-only.
+var hostFields = []string{
+	"winlog.computer_name", "host.name", "event.dataset", "event.category", "observer.vendor", "observer.hostname", "fengsui.sender",
 }
-
-// HostNamePipe lets statistics group by one field, whichever of two holds the host's name.
-const HostNamePipe = " | coalesce(host.name, host.hostname) as host.name"
 
 // FindClient returns the host that opened an event's connection, or else the host on which the event happened.
 func FindClient(e *event.Event) (address netip.Addr, name string) {

@@ -1,4 +1,4 @@
-package watch
+package past
 
 import (
 	"iter"
@@ -15,26 +15,25 @@ type Via uint8
 
 // The places of a name.
 const (
-	Unnamed   Via = iota
-	Request       // the Host of HTTP
-	Handshake     // the server name of TLS
-	Lookup        // a question to DNS, whose answer has the address
+	Unnamed      Via = iota
+	ViaRequest       // the Host of HTTP
+	ViaHandshake     // the server name of TLS
+	ViaLookup        // a question to DNS, whose answer has the address
 )
 
 // ChooseName returns the name for which an event asks its server.
 func ChooseName(httpHost, serverName string) (string, Via) {
 	switch {
 	case serverName != "":
-		return NormalizeName(serverName), Handshake
+		return NormalizeName(serverName), ViaHandshake
 	case httpHost != "":
-		return NormalizeName(httpHost), Request
+		return NormalizeName(httpHost), ViaRequest
 	}
 	return "", Unnamed
 }
 
 // NormalizeName returns the name of a server in the form in which names are compared.
 func NormalizeName(name string) string {
-	const maxNameBytes = 255
 	name = strings.Trim(name[:min(len(name), maxNameBytes)], "[]")
 	return strings.ToLower(strings.TrimSuffix(name, "."))
 }
