@@ -61,6 +61,8 @@ type Config struct {
 	// those with ledger.FlagReserve. A reserve file holds half as much space, and is released for those proposals when
 	// less than a quarter of FreeBytesMin is free. Default 256 MiB.
 	FreeBytesMin uint64
+	// MeasureFreeSpace stands in for the file system in simulations. Default durable.FreeSpace.
+	MeasureFreeSpace func(dir string) (uint64, error)
 	// CompareEvery is how often the nodes compare their states. Each comparison makes every node read its entire state.
 	// Default 10 min.
 	CompareEvery time.Duration

@@ -87,7 +87,11 @@ func (m *monitor) checkSpace() {
 // revoke, expire or discard data. Other commands cannot use it, because the free space is still below FreeBytesMin
 // after the release. The file is allocated again when there is ample space.
 func updateReserve(cfg *Config) (free uint64, err error) {
-	free, err = durable.FreeSpace(cfg.Dir)
+	measure := cfg.MeasureFreeSpace
+	if measure == nil {
+		measure = durable.FreeSpace
+	}
+	free, err = measure(cfg.Dir)
 	if err != nil {
 		return 0, err
 	}
@@ -108,7 +112,7 @@ func updateReserve(cfg *Config) (free uint64, err error) {
 	if err != nil {
 		cfg.Logger.Warn("updating the reserved disk space failed", "error", err)
 	}
-	return durable.FreeSpace(cfg.Dir)
+	return measure(cfg.Dir)
 }
 
 // LowSpace reports whether this node is the leader and refuses proposals for lack of disk space, and since when.
