@@ -239,7 +239,10 @@ SEED ?= 1
 simulate: ## play SEEDS (200) whole trees of sites from SEED (1) on, on a simulated network and clock; with TREES=FILE it can be stopped and go on
 	FENGSUI_SEEDS=$(SEEDS) FENGSUI_SEED=$(SEED) FENGSUI_TREES=$(abspath $(TREES)) $(AS_SHIPPED) ./node/internal/integration -count 1 -timeout 24h -run '^TestForest$$' -v
 
-.PHONY: simulate-planted
+.PHONY: simulate-claims simulate-planted
+simulate-claims: ## the same for trees in which every statement of the product is compared with what really happened
+	@FENGSUI_STORY=Claims $(MAKE) --no-print-directory simulate
+
 simulate-planted: ## check that the simulation fails with each of some planted faults
 	FENGSUI_PLANT=1 $(AS_SHIPPED) ./node/internal/integration -count 1 -timeout 1h -run '^TestPlantedFaults' -v
 

@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net/netip"
@@ -10,6 +11,7 @@ import (
 	"time"
 
 	"fengsui/internal/netrange"
+	"fengsui/internal/timeutil"
 	"fengsui/node/config"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/site/policy"
@@ -23,6 +25,45 @@ type simFirewall struct {
 	isOn   bool
 	blocks []policy.Block
 	fault  error
+	past   []pastBlocks
+}
+
+// pastBlocks is what a firewall held until a time.
+type pastBlocks struct {
+	blocks     []policy.Block
+	replacedAt time.Time
+}
+
+func (f *simFirewall) replaceBlocks(blocks []policy.Block) {
+	f.past = append(f.past, pastBlocks{f.blocks, time.Now()})
+	f.blocks = blocks
+}
+
+// listEnds returns the end that an address has had in each state of the firewall since a time. The end is zero for a
+// state without the address.
+func (f *simFirewall) listEnds(address string, since time.Time) (ends []time.Time) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	for _, state := range append(slices.Clip(f.past), pastBlocks{f.blocks, time.Now()}) {
+		if state.replacedAt.Before(since) {
+			continue
+		}
+		var end time.Time
+		for _, block := range state.blocks {
+			if block.Prefix.Contains(netip.MustParseAddr(address)) {
+				end = timeutil.Later(end, cmp.Or(block.Until, time.Now().AddDate(100, 0, 0)))
+			}
+		}
+		ends = append(ends, end)
+	}
+	return ends
+}
+
+// reboot empties the kernel's table.
+func (f *simFirewall) reboot() {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.replaceBlocks(nil)
 }
 
 func (f *simFirewall) Apply(_ context.Context, blocks []policy.Block) error {
@@ -34,7 +75,7 @@ func (f *simFirewall) Apply(_ context.Context, blocks []policy.Block) error {
 	case len(blocks) > f.capacity+policy.IsolationsMax:
 		return enforce.ErrUnsafeList
 	case f.fault == nil:
-		f.blocks = blocks
+		f.replaceBlocks(blocks)
 	}
 	return f.fault
 }
@@ -67,7 +108,8 @@ func (f *simFirewall) TurnOn() {
 func (f *simFirewall) TurnOff() error {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.isOn, f.blocks = false, nil
+	f.isOn = false
+	f.replaceBlocks(nil)
 	return nil
 }
 

@@ -37,7 +37,8 @@ type outcome struct {
 	hostTally
 	decisionTally
 	rollBackTally
-	Files ferrytest.Faults `json:"link_of_files"`
+	Claims claimTally       `json:"claims,omitempty"`
+	Files  ferrytest.Faults `json:"link_of_files"`
 
 	Detected int `json:"detected"`
 	Top      int `json:"top"` // alerts at the topmost site in the end
@@ -93,6 +94,7 @@ func processorTime(t *testing.T) time.Duration {
 // forest is many trees, played by processes of their own: a bubble that hangs or panics ends its process.
 type forest struct {
 	t    *testing.T
+	test string // that plays a tree
 	file string // of outcomes
 	disk string
 }
@@ -101,7 +103,7 @@ type forest struct {
 const perProcess = 25
 
 // TestForest plays FENGSUI_SEEDS trees from FENGSUI_SEED on, and says what happened in them. With a file FENGSUI_TREES
-// it goes on where it stopped.
+// it goes on where it stopped. FENGSUI_STORY is Trees or Claims.
 func TestForest(t *testing.T) {
 	count, many := number(t, "FENGSUI_SEEDS")
 	if !many {
@@ -111,6 +113,7 @@ func TestForest(t *testing.T) {
 	first = max(first, 1)
 	f := &forest{
 		t:    t,
+		test: "Test" + cmp.Or(os.Getenv("FENGSUI_STORY"), "Trees"),
 		file: cmp.Or(os.Getenv("FENGSUI_TREES"), filepath.Join(t.TempDir(), "trees")),
 		disk: memoryDisk(t),
 	}
@@ -194,7 +197,7 @@ fengsui/node/site.run()
 
 // process plays seeds in one process with one thread: goroutines of a bubble run in turns anyway.
 func (f *forest) process(first, end uint64) ([]byte, error) {
-	cmd := exec.CommandContext(f.t.Context(), os.Args[0], "-test.run", "^TestTrees$", "-test.timeout", "20m")
+	cmd := exec.CommandContext(f.t.Context(), os.Args[0], "-test.run", "^"+f.test+"$", "-test.timeout", "30m")
 	cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400", "TMPDIR="+f.disk, "FENGSUI_TREES="+f.file,
 		"FENGSUI_SEED="+strconv.FormatUint(first, 10), "FENGSUI_SEEDS="+strconv.FormatUint(end-first, 10))
 	return cmd.CombinedOutput()
@@ -221,7 +224,7 @@ func (f *forest) outcomes(first, end uint64) map[uint64]*outcome {
 
 // summarise prints what happened in all trees together.
 func summarise(w io.Writer, trees map[uint64]*outcome) {
-	var sum outcome
+	sum := outcome{Claims: claimTally{}}
 	var failed []uint64
 	for seed, o := range trees {
 		if o.Fault != "" {
@@ -248,6 +251,7 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 		sum.decisionTally.add(o.decisionTally)
 		sum.rollBackTally.add(o.rollBackTally)
 		sum.Files.Add(o.Files)
+		sum.Claims.add(o.Claims)
 	}
 	slices.Sort(failed)
 	fmt.Fprintf(w, "%d trees of sites, %.1f simulated hours, %.2f s of processor time a tree\n", len(trees),
@@ -257,6 +261,19 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 		sum.Cuts, sum.Impaired, sum.Stops, sum.Deaths, sum.Wiped)
 	fmt.Fprintf(w, "%d disks hung, %d slow, %d processes paused, %d links cut in one direction\n",
 		sum.HungDisks, sum.SlowDisks, sum.Pauses, sum.OneWayCuts)
+	if len(sum.Claims) > 0 {
+		sum.Claims.print(w)
+	} else {
+		printDeliveries(w, &sum)
+	}
+	fmt.Fprintf(w, "%d trees failed %v\n", len(failed), failed)
+	// The causes come last, because a failed check is often shown by the end of its output.
+	for _, seed := range failed {
+		fmt.Fprintf(w, "tree %d: %s\n", seed, trees[seed].Fault)
+	}
+}
+
+func printDeliveries(w io.Writer, sum *outcome) {
 	fmt.Fprintf(w, "%d indicators shared, %d observations written, %d counties restored, %d joined late\n", sum.Shared,
 		sum.Observed, sum.Restores, sum.Joins)
 	fmt.Fprintf(w, "%d hosts infected, %d decisions made on them\n", sum.Hosts, sum.Decisions)
@@ -274,9 +291,4 @@ func summarise(w io.Writer, trees map[uint64]*outcome) {
 		files.Altered, files.Strays)
 	fmt.Fprintf(w, "%d alerts detected, %d at the topmost site: %d lost, %d doubled\n", sum.Detected, sum.Top,
 		sum.Lost, sum.Doubled)
-	fmt.Fprintf(w, "%d trees failed %v\n", len(failed), failed)
-	// The causes come last, because a failed check is often shown by the end of its output.
-	for _, seed := range failed {
-		fmt.Fprintf(w, "tree %d: %s\n", seed, trees[seed].Fault)
-	}
 }

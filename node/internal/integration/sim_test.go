@@ -12,11 +12,13 @@ import (
 	"path/filepath"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/federation/cluster"
+	"fengsui/federation/durable"
 	"fengsui/federation/link/linktest"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node"
@@ -41,6 +43,8 @@ type sim struct {
 	historyBytes     uint64 // quota of the expiring log of acts; 0 for the default
 	firewallCapacity int    // if it is not 0, new machines get a simFirewall
 
+	engine *simEngine // if it is set, new machines store their events there
+
 	oneWayCuts sync.Map // holds each [2]string of sender and receiver whose packets are lost
 
 	rollBack *rollBack // nil outside TestTrees
@@ -58,6 +62,8 @@ type simNode struct {
 
 	firewall *simFirewall
 	hardware *simHardware // of the running node
+
+	isDiskFull atomic.Bool
 
 	handler http.Handler // of node, made when the first command is run
 }
@@ -94,6 +100,9 @@ func (s *sim) machine(site, node string) *simNode {
 	if s.firewallCapacity > 0 {
 		n.firewall = &simFirewall{capacity: s.firewallCapacity}
 		n.cfg.Enforce.Namespace = config.NamespacePrivate // the real machine's addresses do not matter
+	}
+	if s.engine != nil {
+		n.cfg.Store.URL = s.engine.addMachine(n)
 	}
 	s.nodes = append(s.nodes, n)
 	return n
@@ -148,7 +157,7 @@ func (n *simNode) on(more ...lifecycle.Service) {
 		Logger:          n.s.log.With("node", n.cfg.Site+"/"+n.cfg.Node),
 		Version:         "test",
 		Socket:          n.hardware,
-		Raft:            inMemory,
+		Raft:            n.configureRaft,
 		PasswordHashKiB: 64,
 		HistoryBytes:    n.s.historyBytes,
 	})
@@ -168,6 +177,16 @@ func inMemory(c *cluster.Config) {
 	c.Timing.Commit = 250 * time.Millisecond
 	c.SegmentBytes, c.FreeBytesMin = 256<<10, 1<<20
 	c.CompareEvery = 20 * time.Second
+}
+
+func (n *simNode) configureRaft(c *cluster.Config) {
+	inMemory(c)
+	c.MeasureFreeSpace = func(dir string) (uint64, error) {
+		if n.isDiskFull.Load() {
+			return 0, nil
+		}
+		return durable.FreeSpace(dir)
+	}
 }
 
 // off stops the node in order.

@@ -27,6 +27,13 @@ const trees = 5
 // Disks hang and slow down, processes are paused, and links work only one way.
 // All tiers issue, withdraw, order and lift, and one site goes back in time: what was decided stays in force.
 func TestTrees(t *testing.T) {
+	playSeeds(t, func(t *testing.T, did *outcome) {
+		testenv.RunInBubble(t, func(t *testing.T) { playTree(t, did) })
+	})
+}
+
+// playSeeds plays the trees that the environment asks for, and records what happened in each.
+func playSeeds(t *testing.T, play func(*testing.T, *outcome)) {
 	if err := gmcrypto.SelfTest(); err != nil { // also makes what the library makes once, outside every bubble
 		t.Fatal(err)
 	}
@@ -46,7 +53,7 @@ func TestTrees(t *testing.T) {
 				did.CPU = processorTime(t) - began
 				did.append(t, os.Getenv("FENGSUI_TREES"))
 			}()
-			testenv.RunInBubble(t, func(t *testing.T) { playTree(t, &did) })
+			play(t, &did)
 			did.Fault = "" // a failure in the bubble, or at its end, does not return
 		})
 	}

@@ -1,0 +1,226 @@
+package integration
+
+import (
+	"context"
+	"fmt"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"fengsui/gmcrypto/identity"
+	"fengsui/internal/timeutil"
+	"fengsui/node/api"
+	"fengsui/node/site/backup"
+	"fengsui/node/soc/stats"
+)
+
+// siteClaims judges "revoked", "online", "healthy", "backed up", "delivered" and the number of alerts.
+type siteClaims struct {
+	*claimTree
+	revocation simAct
+	// cutOffAfter is the last alert that had been raised when a site first called the county revoked.
+	cutOffAfter uint32
+	cutOffAt    time.Time
+	lastBackup  map[identity.Site]time.Time
+	seenAlerts  map[string]bool
+}
+
+func newSiteClaims(c *claimTree) *siteClaims {
+	return &siteClaims{claimTree: c, lastBackup: map[identity.Site]time.Time{}, seenAlerts: map[string]bool{}}
+}
+
+func (c *siteClaims) play() {
+	n := c.pickNode([]*simNode{c.province, c.city}[c.chance.IntN(2)].site())
+	if n != nil && !c.revocation.isCertain && c.chance.IntN(5) == 0 {
+		var site api.Site
+		c.revocation = c.act(n, "a county is revoked", "POST /sites/"+c.outcast.cfg.Site+"/revoke", api.Decision{Reason: "keys lost"}, &site)
+		c.judgeRevoked(n, site)
+	}
+	if c.outcast.node != nil {
+		c.outcast.detect(1)
+	}
+}
+
+func (c *siteClaims) judge(n *simNode) {
+	var sites []api.Site
+	if n.callAPI("GET /sites", nil, &sites) == nil {
+		for _, site := range sites {
+			c.judgeRevoked(n, site)
+		}
+	}
+	var top api.TopologySite
+	if n.callAPI("GET /topology", nil, &top) == nil {
+		c.judgeTopology(n, &top)
+	}
+	c.judgeDelivered(n)
+	if n == c.province {
+		c.judgeAlertCount()
+	}
+}
+
+// judgeRevoked allows "revoked" only if nothing that the county raises afterwards reaches a site above it.
+func (c *siteClaims) judgeRevoked(n *simNode, site api.Site) {
+	if site.Site != c.outcast.cfg.Site || site.State != "revoked" {
+		return
+	}
+	// A restored site has forgotten the revocation, and the others learn that from its next report.
+	if c.restored == c.province || c.restored == c.city {
+		if c.cutOffAt.Before(c.restoredAt.Add(maxStaleness)) {
+			c.cutOffAt = time.Time{}
+		}
+	}
+	if c.cutOffAt.IsZero() {
+		c.cutOffAt, c.cutOffAfter = time.Now(), uint32(c.raised)
+	}
+	for _, above := range []*simNode{c.city, c.province} {
+		if above.node == nil {
+			continue
+		}
+		have, _ := above.alerts(site.Site) // an error shows no alert
+		isCutOff := !slices.ContainsFunc(have, func(sid uint32) bool { return sid > c.cutOffAfter })
+		c.judgeClaim(n, "revoked", isCutOff, "%s has alerts that %s raised after %s", above.cfg.Site, site.Site, c.cutOffAt)
+	}
+}
+
+func (c *siteClaims) judgeTopology(n *simNode, site *api.TopologySite) {
+	code := identity.Site(site.Site)
+	if site.Link == "online" {
+		isUp := len(c.listNodes(code)) > 0 || time.Since(c.lastUp[code]) < maxStaleness
+		c.judgeClaim(n, "online", isUp, "%s is off since %s", code, c.lastUp[code])
+	}
+	// The simulated sites have no sources, so "blind" is their best state.
+	isFault := func(p api.SiteProblem) bool { return p.Level != "blind" && p.Level != "warning" }
+	if site.IsReachable() && site.Health.Reported && !site.Health.Stale && !slices.ContainsFunc(site.Health.Problems, isFault) {
+		nodes := keepIf(c.nodes, func(other *simNode) bool { return other.site() == code })
+		fullSince, isFull := c.fullSince[nodes[0]]
+		isHealthy := len(nodes) > 1 || !isFull || time.Since(timeutil.Later(fullSince, c.lastUp[code])) < maxStaleness
+		c.judgeClaim(n, "healthy", isHealthy, "the disk of %s is full since %s: %+v", code, fullSince, site.Health)
+	}
+	if claimed := site.Health.LastBackup; !claimed.IsZero() {
+		made := c.findLastBackup(code)
+		c.judgeClaim(n, "backed up", made.Add(time.Minute).After(claimed), "%s at %s, but its last backup is of %s", code, claimed, made)
+	}
+	for i := range site.Children {
+		c.judgeTopology(n, &site.Children[i])
+	}
+}
+
+// findLastBackup returns the time of the newest backup of a site that has been seen on any disk.
+func (c *siteClaims) findLastBackup(site identity.Site) time.Time {
+	for _, n := range c.nodes {
+		dir := filepath.Join(n.cfg.Data, "backups", site.String())
+		if n.site() == site {
+			dir = n.cfg.Data + ".backups"
+		}
+		if found, err := backup.Open(dir); err == nil {
+			c.lastBackup[site] = timeutil.Later(c.lastBackup[site], found.At)
+		}
+	}
+	return c.lastBackup[site]
+}
+
+// judgeDelivered allows a county to call only those alerts delivered that a site above it holds.
+func (c *siteClaims) judgeDelivered(n *simNode) {
+	var balances api.Balances
+	// A restored site gets again what it had acknowledged.
+	if !slices.Contains(c.counties, n) || !c.restoredAt.IsZero() || n.callAPI("GET /ledger/balance", nil, &balances) != nil {
+		return
+	}
+	delivered := 0
+	for _, stream := range balances.Streams {
+		if stream.Class == "alert" || stream.Class == "alarm" {
+			delivered += int(stream.Delivered)
+		}
+	}
+	if !c.isWorking(c.city) {
+		return
+	}
+	// A node that has just started is still applying its log.
+	ctx, cancel := context.WithTimeout(c.t.Context(), callTimeout)
+	defer cancel()
+	if c.city.node.Cluster.Catchup(ctx) == nil {
+		held := len(sure(c.city.alerts(n.cfg.Site)))
+		c.judgeClaim(n, "delivered", held >= delivered, "%d alerts, of which the city holds %d", delivered, held)
+	}
+}
+
+func (c *siteClaims) readStatistics(period string) (stats.Summary, error) {
+	var summary stats.Summary
+	err := c.province.callAPI("GET /statistics?period="+period, nil, &summary)
+	return summary, err
+}
+
+// listAlertIDs returns the alerts of a period at n. They include those that the sites have raised by themselves.
+func (n *simNode) listAlertIDs(period stats.Period) (ids []string) {
+	for filter := (api.AlertFilter{Limit: 1000}); ; {
+		page := sure(n.node.records.Reader.Alerts(n.s.t.Context(), filter))
+		for _, a := range page.Alerts {
+			if !a.Time.Before(period.From) && a.Time.Before(period.To) {
+				ids = append(ids, a.ID)
+			}
+		}
+		if page.Next == "" {
+			return ids
+		}
+		filter.After = page.Next
+	}
+}
+
+// judgeAlertCount allows the province to count no more alerts than the sites have had.
+func (c *siteClaims) judgeAlertCount() {
+	summary, err := c.readStatistics("month")
+	if err != nil {
+		return
+	}
+	counted := int(summary.Total[stats.Alerts])
+	for _, n := range c.listRunning() {
+		if counted > len(c.seenAlerts) {
+			for _, id := range n.listAlertIDs(summary.Period) {
+				c.seenAlerts[id] = true
+			}
+		}
+	}
+	c.judgeClaim(c.province, "so many alerts", counted <= len(c.seenAlerts), "it counts %d of %d", counted, len(c.seenAlerts))
+}
+
+// checkLastDay compares the statistics of the day that has ended with the alerts that have reached the province.
+func (c *siteClaims) checkLastDay() error {
+	summary, err := c.readStatistics("last-day")
+	if err != nil {
+		return err
+	}
+	counted, held := int(summary.Total[stats.Alerts]), len(c.province.listAlertIDs(summary.Period))
+	if counted != held {
+		return fmt.Errorf("the statistics count %d of %d alerts", counted, held)
+	}
+	return nil
+}
+
+func (c *siteClaims) checkKnown() error {
+	if time.Now().After(c.midnight) {
+		if err := c.checkLastDay(); err != nil {
+			return err
+		}
+	}
+	var top api.TopologySite
+	if err := c.province.callAPI("GET /topology", nil, &top); err != nil {
+		return err
+	}
+	for _, n := range append([]*simNode{c.city}, c.counties...) {
+		if site := top.Find(n.cfg.Site); !site.IsReachable() || site.Backlog > 0 {
+			return fmt.Errorf("%s is %s, with a backlog of %d", n.cfg.Site, site.Link, site.Backlog)
+		}
+	}
+	if !c.revocation.isCertain {
+		return nil
+	}
+	var sites []api.Site
+	if err := c.city.callAPI("GET /sites", nil, &sites); err != nil {
+		return err
+	}
+	isRevoked := func(s api.Site) bool { return s.Site == c.outcast.cfg.Site && s.State == "revoked" }
+	if !slices.ContainsFunc(sites, isRevoked) || c.outcast.node.tree.Up.State().Connected {
+		return fmt.Errorf("the revoked county is not cut off: %+v", sites)
+	}
+	return nil
+}
