@@ -10,7 +10,6 @@ import (
 	"fengsui/analyze/intel/notice"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/auth/approval"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/siem/blocking/blockstate"
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/soc/cases"
@@ -301,7 +300,7 @@ func TestTheReplyDropsWordsThatLaterEventsHaveRefuted(t *testing.T) {
 func TestATicketNamesTheLatestCallAndTheAddressOfIt(t *testing.T) {
 	first := time.Date(2027, 1, 6, 1, 0, 0, 0, time.UTC)
 	r := &record{values: []notice.Candidate{{Value: controller}}}
-	hosts := groupByHost(countyA, []prevalence.Sighting{
+	hosts := groupByHost(countyA, []Sighting{
 		{Name: "pc1", Address: firstHost, First: first, Last: first},
 		{Name: "pc1", Address: secondHost, First: first.Add(day), Last: first.Add(day)},
 	})

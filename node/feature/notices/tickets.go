@@ -51,7 +51,7 @@ func (h *host) label() string {
 }
 
 // labelAt returns the host's label with the address that it had at a hit.
-func (h *host) labelAt(hit prevalence.Sighting) string {
+func (h *host) labelAt(hit Sighting) string {
 	then := host{Address: cmp.Or(hit.Address, h.Address), Name: cmp.Or(hit.Name, h.Name)}
 	return then.label()
 }
@@ -278,7 +278,7 @@ func (r *record) describeHosts(hosts []*host) string {
 		if !first.IsZero() {
 			since = beijing.FormatMinute(first, "") + " 起，"
 		}
-		newest := slices.MaxFunc(hits, func(a, b prevalence.Sighting) int { return a.Last.Compare(b.Last) })
+		newest := slices.MaxFunc(hits, func(a, b Sighting) int { return a.Last.Compare(b.Last) })
 		latest := ""
 		if newest.Last.Sub(first) >= time.Minute {
 			latest = "，最近一次在 " + beijing.FormatMinute(newest.Last, "")

@@ -13,9 +13,9 @@ import (
 	"fengsui/internal/timeutil"
 	"fengsui/node/auth/approval"
 	"fengsui/node/feature/notices"
-	"fengsui/node/feature/retrohunt/prevalence"
 	"fengsui/node/siem/eventsmod"
 	"fengsui/node/soc/cases"
+	"fengsui/node/soc/past"
 )
 
 // hostileValues are few, so that notices and contacts often meet. The list is read-only.
@@ -280,7 +280,7 @@ func (c *noticeClaims) judgeSearch(n *simNode, notice *simNotice, view *notices.
 }
 
 // findHit returns the hit of a contact's host and value, or nil.
-func findHit(view *notices.View, site *notices.Site, contact simContact) *prevalence.Sighting {
+func findHit(view *notices.View, site *notices.Site, contact simContact) *notices.Sighting {
 	for i, hit := range site.Hits {
 		if hit.Address == contact.host && view.Values[hit.Value].Value == contact.value {
 			return &site.Hits[i]
@@ -351,7 +351,7 @@ func (c *noticeClaims) checkSiteKnown(notice *simNotice, view *notices.View, sit
 		if !notice.closing.began.IsZero() && contact.seenAt.After(notice.handling.began) {
 			continue
 		}
-		isNamed := func(o prevalence.Omission) bool {
+		isNamed := func(o past.Omission) bool {
 			return !o.From.After(contact.at) && !o.Until.Before(contact.at.Truncate(time.Second))
 		}
 		switch {
