@@ -31,6 +31,8 @@ type simTarget struct {
 	lifts []simAct
 
 	isExtended bool
+	// isSeparated means that it may have been extended alone, which moves it to an order of its own.
+	isSeparated bool
 }
 
 func (o *simOrder) appliesAt(site identity.Site) bool {
@@ -97,7 +99,7 @@ func (c *orderClaims) giveOrder(n *simNode) {
 			target.until = act.began.Add(request.Duration)
 		}
 	}
-	c.judgeStatus(n, &result.Orders[0])
+	c.judgeOrders(n, result.Orders)
 }
 
 // changeOrder lifts or extends an order of n's site or of one below, or only one of its addresses.

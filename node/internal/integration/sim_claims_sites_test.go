@@ -18,15 +18,17 @@ import (
 type siteClaims struct {
 	*claimTree
 	revocation simAct
-	// cutOffAfter is the last alert that had been raised when a site first called the county revoked.
-	cutOffAfter uint32
+	// cutOffAfter has the last alert that had been raised when each site first called the county revoked.
+	cutOffAfter map[identity.Site]uint32
 	cutOffAt    time.Time
 	lastBackup  map[identity.Site]time.Time
 	seenAlerts  map[string]bool
 }
 
 func newSiteClaims(c *claimTree) *siteClaims {
-	return &siteClaims{claimTree: c, lastBackup: map[identity.Site]time.Time{}, seenAlerts: map[string]bool{}}
+	return &siteClaims{
+		claimTree: c, cutOffAfter: map[identity.Site]uint32{}, lastBackup: map[identity.Site]time.Time{}, seenAlerts: map[string]bool{},
+	}
 }
 
 func (c *siteClaims) play() {
@@ -70,14 +72,21 @@ func (c *siteClaims) judgeRevoked(n *simNode, site api.Site) {
 		}
 	}
 	if c.cutOffAt.IsZero() {
-		c.cutOffAt, c.cutOffAfter = time.Now(), uint32(c.raised)
+		c.cutOffAt = time.Now()
+		clear(c.cutOffAfter)
 	}
-	for _, above := range []*simNode{c.city, c.province} {
+	after, isKnown := c.cutOffAfter[n.site()]
+	if !isKnown {
+		after = uint32(c.raised)
+		c.cutOffAfter[n.site()] = after
+	}
+	// A direct route to the province ends when the province learns of the revocation.
+	for _, above := range []*simNode{c.city, n} {
 		if above.node == nil {
 			continue
 		}
 		have, _ := above.alerts(site.Site) // an error shows no alert
-		isCutOff := !slices.ContainsFunc(have, func(sid uint32) bool { return sid > c.cutOffAfter })
+		isCutOff := !slices.ContainsFunc(have, func(sid uint32) bool { return sid > after })
 		c.judgeClaim(n, "revoked", isCutOff, "%s has alerts that %s raised after %s", above.cfg.Site, site.Site, c.cutOffAt)
 	}
 }

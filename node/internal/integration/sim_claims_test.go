@@ -309,6 +309,7 @@ type simAct struct {
 	began, ended time.Time
 	// isCertain means that it was acknowledged, at a site that does not forget it. Any other may or may not count.
 	isCertain bool
+	isRefused bool // it certainly does not count
 }
 
 func (a simAct) String() string {
@@ -329,6 +330,7 @@ func (c *claimTree) act(n *simNode, name, route string, in, out any) simAct {
 	}
 	a.ended = time.Now()
 	a.isCertain = err == nil && !c.willForget(n)
+	a.isRefused = api.CodeOf(err) == api.CodeRefused || api.CodeOf(err) == api.CodeNotFound
 	return a
 }
 

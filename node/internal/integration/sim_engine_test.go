@@ -17,6 +17,7 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"fengsui/capture/event"
 )
@@ -48,6 +49,7 @@ func startSimEngine(t *testing.T) *simEngine {
 	}}
 	front := httptest.NewUnstartedServer(e)
 	front.Config.SetKeepAlivesEnabled(false)
+	front.Config.ReadHeaderTimeout = 300 * time.Millisecond // a cancelled request leaves its new connection unused
 	front.Start()
 	e.url = front.URL
 	t.Cleanup(func() {
