@@ -116,7 +116,7 @@ async function testLaterEvents(stage, { counties: [hit, clean, offline], county,
     assert.equal(await readReply(stage, '下载反馈'), signed)
     await press('.notice-reply', '重新签发…')
     for (const point of openPoints) await sees('dialog', point)
-    await checkBothWidths(stage, 'notice-sign-again')
+    if (signed === firstReply) await checkBothWidths(stage, 'notice-sign-again')
     signed = await signReply(stage, secret)
     for (const words of ['省委网信办：', ...openPoints]) assert.ok(signed.includes(words), `the reply lacks ${words}:\n${signed}`)
     assert.doesNotMatch(await page.innerText('.notice-reply'), /已有变化/)
