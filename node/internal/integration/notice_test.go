@@ -157,8 +157,14 @@ func TestASavedReplySaysWhetherItIsIssued(t *testing.T) {
 func TestClosingANoticeNamesWhatIsOpen(t *testing.T) {
 	bubble(t, func(s *sim) {
 		n := s.add("440100", "n1", "")
-		handled := n.runCommand("warning handle", "- --yes --document-number 7号", "木马回连 203.0.113.51")
+		handled := n.runCommand("warning handle", "- --yes --days 7 --document-number 7号", "木马回连 203.0.113.51")
 		number := regexp.MustCompile(`440100-\d{4}-\d{4}`).FindString(handled.String())
+		if !strings.Contains(handled.String(), "searched only since") {
+			t.Errorf("got %s, want the beginning of the search", handled)
+		}
+		if again := n.runCommand("warning handle", number+" --yes", "").String(); strings.Contains(again, "only since") {
+			t.Errorf("got %s, want that a repetition without --days searches all", again)
+		}
 		n.wantOutput("warning enter", number+" closed", ": 440100.", "block of some addresses was refused", "No reply is signed")
 		file := filepath.Join(t.TempDir(), "reply.docx")
 		n.wantOutput("warning reply", number+" "+file+" --yes --stated 林晓彤", "the reply that 林晓彤")

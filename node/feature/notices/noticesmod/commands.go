@@ -101,9 +101,6 @@ func (h *handleFlags) draftAct(view *notices.View) (request notices.ActRequest, 
 		return request, err
 	}
 	request = notices.ActRequest{Values: []string{}, Days: *h.days, ShouldWatch: !*h.noWatch}
-	if view.Act != nil {
-		request.Days = cmp.Or(request.Days, view.Act.Days)
-	}
 	if !*h.noBlock {
 		request.BlockDuration = *h.duration
 	}

@@ -101,6 +101,9 @@ func formatProgress(f *command.Flags, v *notices.View) string {
 	if v.Act == nil {
 		return b.String() + f.Sprintf("nothing has been done yet: fengsui warning handle %s\n", v.Number)
 	}
+	if v.Act.Days > 0 {
+		b.WriteString(f.Sprintf("searched only since %s\n", beijing.FormatMinute(v.Act.Since, "")))
+	}
 	for _, o := range v.Orders {
 		b.WriteString(f.Sprintf("order %s for %d addresses and networks: %s\n", o.ID, o.Targets, blockingmod.FormatOutcome(f, o.Outcome)))
 		if o.Outcome.State == blockstate.OutcomeFailed || o.Outcome.State == blockstate.OutcomePartial {
