@@ -94,6 +94,12 @@ func TestExampleWithManyZonesLoads(t *testing.T) {
 	}
 }
 
+func TestEveryDigestThatANoticeNamesIsComputedByDefault(t *testing.T) {
+	if got := strings.Join(Default().Files.Digests, " "); got != "md5 sha1 sha256 sm3" {
+		t.Errorf("got the digests %q, want md5, sha1, sha256 and sm3", got)
+	}
+}
+
 func TestDefaultsInTheExampleAreTheDefaults(t *testing.T) {
 	c, err := Parse("x", "/", []byte(minimal), transports.All())
 	if err != nil {

@@ -65,11 +65,12 @@ func (m *Module) storageNodes() []StorageNode {
 }
 
 // isCopyComplete reports whether one copy of the events can answer every query in full. For every event class, all of
-// the copy's storage nodes must be reachable, and the copy must not be known to lack events. copyIndex is 0 for
-// store.nodes and 1 for store.mirror_nodes.
+// the copy's storage nodes must be reachable, and the copy must not be known to lack events, unless an operator
+// has accepted their loss. copyIndex is 0 for store.nodes and 1 for store.mirror_nodes.
 func (m *Module) isCopyComplete(copyIndex int) bool {
 	for class := event.ClassTraffic; class <= event.ClassAlert; class++ {
-		if m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
+		_, loss := m.lostEvents(class)
+		if loss != "" || m.nodes.Pool(copyIndex, class).Unreachable() != nil || m.nodes.Router(class).Lacking(copyIndex) != nil {
 			return false
 		}
 	}

@@ -166,7 +166,18 @@ func TestStorageNodeLossBeyondTheJournalIsReported(t *testing.T) {
 	s.stop(storageName(0), syscall.SIGKILL)
 	s.deleteDir(s.storageDir(0))
 	s.startStorage(0)
-	s.checkEachOnce("newer", 3500)
+	s.await("partial answer with the refilled lines", func() error {
+		found, err := s.tally("newer", "count()")
+		if found.complete && found.lines < 3500 {
+			t.Fatalf("got %+v, want no complete answer while lines are missing", found)
+		}
+		if found.complete || found.lines != 3500 || !strings.Contains(found.answer, `"gaps"`) {
+			return fmt.Errorf("%+v: %w", found, err)
+		}
+		return nil
+	})
+	s.checkFails("", "query", "older", "--in", "logs", "--count", "--strict")
+	s.awaitComplete(0)
 	want := logAccount{Class: "logs", Taken: 5500, Stored: 3500, Lost: 2000}
 	if account, err := s.logAccount(); err != nil || account != want {
 		t.Errorf("status: %+v, %v; want %+v", account, err, want)
@@ -183,12 +194,16 @@ func TestStorageNodeLossBeyondTheJournalIsReported(t *testing.T) {
 		return nil
 	})
 	s.checkFails("logs between", "store", "verify")
+	if out, _ := s.cli("store", "verify"); bytes.Contains(out, []byte("which is stopped")) {
+		t.Errorf("store verify calls the running node stopped: %s", out)
+	}
 
 	_, _ = s.cli("store", "verify", "--mend", "--yes") // it reports the loss once more
 	s.must("store", "verify")
 	if health := s.health(); strings.Contains(health, problem) {
 		t.Errorf("health after the loss was accepted: %s", health)
 	}
+	s.awaitComplete(1)
 }
 
 func TestStorageNodeLossIsCoveredByACopyThatWasAddedLater(t *testing.T) {
