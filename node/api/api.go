@@ -327,9 +327,8 @@ type NodeRemoval struct {
 type PolicyRequest struct {
 	Kind string `json:"kind" minLength:"1"` // ruleset, indicators, blocklist
 	Name string `json:"name" minLength:"1"`
-	// Targets lists site codes, each of which selects that site and all sites below it. If it is empty, the policy
-	// applies to this site's whole subtree.
-	Targets []string `json:"targets,omitempty"`
+	// Targets lists site codes, each of which selects that site and all sites below it.
+	Targets []string `json:"targets,omitempty" doc:"without targets, tiers and labels: as in the previous version, or else all sites"`
 	Body    []byte   `json:"body,omitempty"` // base64 in JSON; at most BodyBytesMax
 	// Empty confirms that the body is meant to have no entries. Such a version disables the policy's previous content.
 	Empty bool `json:"empty,omitempty"`
@@ -337,6 +336,10 @@ type PolicyRequest struct {
 	// Shrink confirms that the new version may have half of the previous entries or fewer, or apply to fewer sites.
 	Shrink   bool   `json:"shrink,omitempty"`
 	Replaces uint64 `json:"replaces,omitempty"` // refuse unless this is the newest version; 0 = any
+
+	AllSites bool `json:"all_sites,omitempty" doc:"for this site and all below it, whatever the previous version named"`
+	NoEnd    bool `json:"no_end,omitempty" doc:"without this or terms.until, the previous version's end applies"`
+	Widen    bool `json:"widen,omitempty" doc:"confirms that it applies at more sites than before, or loses its end"`
 
 	Terms   PolicyTerms  `json:"terms,omitzero"`    // where and when the policy is in force
 	Rollout *RolloutPlan `json:"rollout,omitempty"` // absent: everywhere at once

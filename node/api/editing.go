@@ -10,6 +10,24 @@ import (
 // of its sites. Such a version is refused unless the request confirms the loss.
 const CodeShrinks Code = "shrinks"
 
+// CodeWidens is the error code for a new policy version that would apply at more sites, or lose its end. Such a version
+// is refused unless the request confirms that.
+const CodeWidens Code = "widens"
+
+// PolicyScope says where and when a version of a policy applies.
+type PolicyScope struct {
+	Targets []string    `json:"targets"`
+	Terms   PolicyTerms `json:"terms"`
+}
+
+// ScopeChange compares the scope of a draft with that of the version in force.
+type ScopeChange struct {
+	Scope        *PolicyScope `json:"scope,omitempty" doc:"of a draft: with what it inherits from the previous version"`
+	DroppedSites []string     `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
+	AddedSites   []string     `json:"reaches,omitempty" doc:"of a draft: the sites to which it would be widened"`
+	LosesEnd     bool         `json:"loses_end,omitempty" doc:"of a draft: it has no end, and the version in force has one"`
+}
+
 // PolicySite is one target site's state for the newest version of a policy. A policy is a signed, versioned document,
 // such as a rule set or a block list, that a site issues to itself and the sites below.
 //
@@ -50,12 +68,11 @@ type PolicyChanges struct {
 	After         int `json:"entries_after"`
 	// Shrinks is set if the policy loses half or more of its entries.
 	Shrinks bool `json:"shrinks" doc:"by half or more"`
-	// DroppedSites lists the sites at which the policy would no longer be in force. It is set only for a draft.
-	DroppedSites []string       `json:"leaves,omitempty" doc:"of a draft: the sites where the document would go out of force"`
-	Added        int            `json:"added"`
-	Changed      int            `json:"changed"`
-	Removed      int            `json:"removed"`
-	Changes      []PolicyChange `json:"changes" doc:"the first 500"`
+	ScopeChange
+	Added   int            `json:"added"`
+	Changed int            `json:"changed"`
+	Removed int            `json:"removed"`
+	Changes []PolicyChange `json:"changes" doc:"the first 500"`
 	// Mistakes lists the errors in the rules that appear in Changes. It is set only for a draft.
 	Mistakes []RuleMistake `json:"mistakes,omitempty" doc:"of a draft: in the rules among the listed changes"`
 	// Covers lists the home networks and registered assets that a block list would cut off, and is nil if there are

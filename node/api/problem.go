@@ -147,7 +147,7 @@ func (p *Problem) GetStatus() int {
 		return http.StatusBadRequest
 	case CodeNotFound, CodeNoSuchRoute:
 		return http.StatusNotFound
-	case CodeConflict, CodeShrinks, CodeDone, CodeApprovalPending:
+	case CodeConflict, CodeShrinks, CodeWidens, CodeDone, CodeApprovalPending:
 		return http.StatusConflict
 	case CodeRefused, CodeKeyReused:
 		return http.StatusUnprocessableEntity

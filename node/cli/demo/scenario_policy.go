@@ -110,7 +110,9 @@ func (s *scenario) issue(
 ) (*issuedPolicy, error) {
 	client := s.lab.Node(province + "/n1").Client()
 	issued := &issuedPolicy{kind: kind, began: time.Now()}
-	p, err := client.IssuePolicy(ctx, api.PolicyRequest{Kind: kind, Name: policyName, Targets: targets, Body: body})
+	p, err := client.IssuePolicy(ctx, api.PolicyRequest{
+		Kind: kind, Name: policyName, Targets: targets, AllSites: len(targets) == 0, Widen: true, Body: body,
+	})
 	if err != nil {
 		return nil, fmt.Errorf("issue the demo's policy of kind %s: %w", kind, err)
 	}

@@ -61,6 +61,8 @@ except for a shorter retention, so that it deletes no data.
 			f.Var((*command.List)(&r.Terms.Tiers), "tier", "city or county")
 			f.Var((*command.List)(&r.Terms.Labels), "label", "only sites with this label")
 			f.BoolVar(&r.Shrink, "shrink", false, "losing half of the settings or more, or sites, is meant")
+			f.BoolVar(&r.Widen, "widen", false, "more sites than before, or losing the end, is meant")
+			f.BoolVar(&r.NoEnd, "no-end", false, "without the previous version's end")
 			checkOnly := f.Bool("check", false, "only ask the sites whether they would accept it")
 			timeout := f.Duration("timeout", defaultWait, "how long to wait")
 			return func(ctx context.Context, c *api.Client) error {

@@ -94,8 +94,8 @@ func (p policyAdapter) SkipRefused(
 // CheckPlan returns an error if a roll-out in waves (successive groups of sites) cannot currently follow the given
 // plan.
 func (p policyAdapter) CheckPlan(ctx context.Context, kind, name string, plan *api.RolloutPlan) error {
-	// DroppedSites builds a draft of the policy, which validates the plan. Only its error is needed here.
-	_, err := p.m.policy.Rollouts().DroppedSites(ctx, api.PolicyRequest{Kind: kind, Name: name, Rollout: plan})
+	// CompareScope builds a draft of the policy, which validates the plan. Only its error is needed here.
+	_, err := p.m.policy.Rollouts().CompareScope(ctx, api.PolicyRequest{Kind: kind, Name: name, NoEnd: true, Rollout: plan})
 	return err
 }
 

@@ -108,9 +108,8 @@ func (e *Editor) Preview(ctx context.Context, r api.PolicyRequest) (out api.Poli
 	}
 	out = compare(r.Kind, old, text)
 	out.From = newest.GetVersion()
-	// List the sites that would lose the document. An error in the request's terms is ignored here, because it is
-	// reported when the request is checked or issued.
-	out.DroppedSites, _ = e.Rollouts.DroppedSites(ctx, r)
+	// An error in the request's terms is ignored here, because it is reported when the request is checked or issued.
+	out.ScopeChange, _ = e.Rollouts.CompareScope(ctx, r)
 	// Removing a bad rule should not wait for waves.
 	if out.Added+out.Changed > 0 {
 		out.SitesAtOnce = e.Rollouts.CountSitesAtOnce(ctx, r)

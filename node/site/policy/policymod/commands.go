@@ -31,14 +31,14 @@ const compressAboveBytes = 32 << 20
 func policyIssueCommand() command.Command {
 	return command.Command{
 		Name:    "policy issue",
-		Args:    "KIND NAME FILE… [--site SITE…] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--skip-refused] [--force] [--yes] [--json]",
+		Args:    "KIND NAME FILE… [--site SITE… | --all-sites] [--no-end] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--widen] [--skip-refused] [--force] [--yes] [--json]",
 		Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
 		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
 business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
 "ip 203.0.113.7") or blocklist (addresses and prefixes, one per line; enforced by nodes that are allowed to). FILE "-" is standard input; files may
 also come in a folder, a .tar.gz or a .zip; several files become one policy. A classification.config among rules is read. --skip-refused leaves out
 the rules that the engine refuses. KIND overrides is local changes to rules: see "override add". Issuing the same NAME again replaces it everywhere by
-a newer version. --site 440100 means that site and everything below it; without it the policy is for everything below this site.
+a newer version. --site 440100 means that site and everything below it; without it a new policy is for everything below this site.
 KIND catalog is vulnerability data: KEV, EPSS, NVD or CNNVD, which are condensed before they are signed, or the package of a warning.
 A blocklist, a calendar or websites may also be a table (CSV, XLSX) or a loosely typed list, which is converted before it is signed. --column says
 what a heading means, such as --column 攻击方=address; an empty FIELD leaves the column out.
@@ -64,12 +64,15 @@ Each site verifies, commits and applies it, and reports the result: ` + "`fengsu
 			if err := offerWaves(ctx, f, c, &r); err != nil {
 				return err
 			}
-			err = issueWithShrinkPrompt(ctx, f, c, r.Shrink, func(shrink bool) (api.Policy, error) {
-				r.Shrink = shrink
-				return c.IssuePolicy(ctx, r)
+			var issued api.Policy
+			confirmations := map[api.Code]*bool{api.CodeShrinks: &r.Shrink, api.CodeWidens: &r.Widen}
+			err = issueWithPrompts(ctx, f, c, confirmations, func() (_ api.Policy, err error) {
+				issued, err = c.IssuePolicy(ctx, r)
+				return issued, err
 			})
 			if err == nil {
-				f.Env.WarnOfDelivery(ctx, c, r.Targets)
+				noteInherited(f.Env, r, issued)
+				f.Env.WarnOfDelivery(ctx, c, issued.Targets)
 			}
 			return err
 		},
@@ -149,22 +152,38 @@ func readInputs(e command.Env, kind string, names []string) ([]rulefile.Input, e
 	return inputs, nil
 }
 
-// issueWithShrinkPrompt issues a policy. If it would shrink by half or more, a user at a terminal is asked to confirm.
-// A script must pass --shrink, because --yes does not imply it.
-func issueWithShrinkPrompt(
-	ctx context.Context, f *command.Flags, c *api.Client, shrink bool, issue func(shrink bool) (api.Policy, error),
+// noteInherited says what a new version has taken over from the previous one.
+func noteInherited(e command.Env, r api.PolicyRequest, issued api.Policy) {
+	sites := slices.Concat(issued.Targets, issued.Terms.Tiers, issued.Terms.Labels)
+	if len(sites) > 0 && len(r.Targets)+len(r.Terms.Tiers)+len(r.Terms.Labels) == 0 {
+		e.Notef("as before, only for %s\n", strings.Join(sites, ", "))
+	}
+	if r.Terms.Until.IsZero() && !issued.Terms.Until.IsZero() {
+		e.Notef("as before, until %s\n", command.FormatTime(issued.Terms.Until))
+	}
+}
+
+// issueWithPrompts issues a policy. confirmations has the request's flag for each refusal that a user at a terminal may
+// override. A script must pass that flag, because --yes does not imply it.
+func issueWithPrompts(
+	ctx context.Context, f *command.Flags, c *api.Client, confirmations map[api.Code]*bool, issue func() (api.Policy, error),
 ) error {
 	e := f.Env
-	p, err := issue(shrink)
+	p, err := issue()
 	var refusal *api.Problem
 	if in, ok := e.Stdin.(*os.File); ok && terminal.IsTerminal(in) {
 		f.Env.Terminal = true // prompt even if the output goes to a pipe
 	}
-	if f.WillPrompt() && errors.As(err, &refusal) && refusal.Code == api.CodeShrinks {
+	for f.WillPrompt() && errors.As(err, &refusal) {
+		isConfirmed := confirmations[refusal.Code]
+		if isConfirmed == nil || *isConfirmed {
+			break
+		}
 		if err := f.Confirm("%s", e.Message(refusal.Message)); err != nil {
 			return err
 		}
-		p, err = issue(true)
+		*isConfirmed = true
+		p, err = issue()
 	}
 	if err != nil {
 		return err
@@ -229,11 +248,11 @@ Only the issuer can do this. A roll-out in progress reverts at once to the versi
 			if err := f.Confirm("%s", prompt); err != nil {
 				return err
 			}
-			return issueWithShrinkPrompt(ctx, f, c, *shrink, func(shrink bool) (api.Policy, error) {
+			return issueWithPrompts(ctx, f, c, map[api.Code]*bool{api.CodeShrinks: shrink}, func() (api.Policy, error) {
 				return RollbackPolicy.Call(ctx, c, RollbackPolicyInput{
 					Kind: f.Args[0],
 					Name: f.Args[1],
-					Body: api.RollbackRequest{To: *to, Shrink: shrink},
+					Body: api.RollbackRequest{To: *to, Shrink: *shrink},
 				})
 			})
 		},

@@ -18,12 +18,15 @@ func confirmBlocks(ctx context.Context, f *command.Flags, c *api.Client, r api.P
 	if r.Kind != policy.KindBlocklist || r.Empty || !f.WillPrompt() {
 		return nil
 	}
+	preview, err := PreviewPolicy.Call(ctx, c, api.BodyOf(r))
+	if preview.Scope != nil {
+		r.Targets = preview.Scope.Targets
+	}
 	prompt := f.Sprintf("The addresses of block list %s will be blocked at this site and the sites below.", r.Name)
 	if len(r.Targets) > 0 {
 		prompt = f.Sprintf("The addresses of block list %s will be blocked at %s and the sites below.", r.Name,
 			strings.Join(r.Targets, ", "))
 	}
-	preview, err := PreviewPolicy.Call(ctx, c, api.BodyOf(r))
 	switch {
 	case err != nil:
 		prompt += f.Sprintf("\nIt is not known whether it covers your own assets: %v", err)

@@ -40,6 +40,12 @@ func PreviewIssue(ctx context.Context, f *command.Flags, c *api.Client, r api.Po
 	if len(d.DroppedSites) > 0 {
 		e.Printf("It would no longer apply at %s.\n", strings.Join(d.DroppedSites, ", "))
 	}
+	if len(d.AddedSites) > 0 {
+		e.Printf("It would also apply at %s.\n", strings.Join(d.AddedSites, ", "))
+	}
+	if d.LosesEnd {
+		e.Printf("It would lose its end.\n")
+	}
 	if d.Covers != nil {
 		fmt.Fprintln(e.Stdout, strings.TrimPrefix(coveredLines(f, d.Covers), "\n"))
 	}

@@ -18,6 +18,8 @@ import (
 
 const termsHelp = `
 Where: --site SITE, --tier province|city|county, --label LABEL; a site must meet all that are given.
+A new version keeps the previous one's sites and end, unless you give others, --all-sites or --no-end. More sites, or no end, must be
+confirmed; in a script, give --widen.
 Precedence: --mandatory (no site may hold it), --default (a nearer site's own of the same NAME replaces it).
 When: --from and --until (a time, or from now such as 48h); --needs KIND/NAME (in force on a node first).
 In waves: --canary SITE or LABEL, then --share 25,50 per cent of the sites, then all. Each wave must stay healthy for --observe (5m), within
@@ -35,6 +37,9 @@ func parsePolicyRequest(f *command.Flags, args []string) (r api.PolicyRequest, e
 	// --empty and --shrink confirm that an empty or much smaller policy is intended.
 	f.BoolVar(&r.Empty, "empty", false, "a document without any entry is meant")
 	f.BoolVar(&r.Shrink, "shrink", false, "losing half of the entries or more, or sites, is meant")
+	f.BoolVar(&r.AllSites, "all-sites", false, "for this site and all below it, whatever the previous version named")
+	f.BoolVar(&r.NoEnd, "no-end", false, "without the previous version's end")
+	f.BoolVar(&r.Widen, "widen", false, "more sites than before, or losing the end, is meant")
 	f.BoolVar(&r.Force, "force", false, "sign what this node would refuse")
 	f.BoolVar(&r.SkipRefused, "skip-refused", false, "leave out the rules that the engine refuses")
 	f.Var(&r.Columns, "column", "HEADING=FIELD: what a column of a table holds")

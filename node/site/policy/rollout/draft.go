@@ -12,7 +12,6 @@ import (
 	"fengsui/cascade/issue"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto"
-	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/site/policy"
@@ -36,6 +35,14 @@ func (svc *Service) buildDraft(
 	if err := svc.CheckEditable(r.Kind, r.Name); err != nil {
 		return draft, nil, err
 	}
+	history, err := svc.Store.DocumentInfo(svc.key(r.Kind, r.Name))
+	if err != nil {
+		return draft, nil, err
+	}
+	r, err = inheritScope(r, history.Newest())
+	if err != nil {
+		return draft, nil, err
+	}
 	draft = issue.Draft{Kind: r.Kind, Name: r.Name, Body: r.Body, Replaces: r.Replaces}
 	for _, t := range r.Targets {
 		// a target always includes its subtree, with or without "/*"
@@ -52,6 +59,11 @@ func (svc *Service) buildDraft(
 	draft.Terms, err = svc.buildTerms(svc.key(r.Kind, r.Name), r.Terms, labels)
 	if err != nil {
 		return draft, nil, err
+	}
+	// The table of sites issues settings for a site without those below it, which no request can say.
+	if old := issue.TermsOf(history.Newest()); len(old.Labels)+len(r.Terms.Labels) == 0 && !old.Withdrawn &&
+		len(r.Targets) > 0 && slices.Equal(r.Targets, history.Newest().GetTargets()) {
+		draft.Terms.Sites = old.Sites
 	}
 	// The header holds the draft's targets and terms, which together select the sites.
 	header, err := draft.Header(svc.Site)
@@ -74,10 +86,6 @@ func (svc *Service) buildDraft(
 			return draft, nil, err
 		}
 		draft.Terms.Rollout.Begins = max(time.Now().UnixNano(), draft.Terms.NotBefore)
-	}
-	history, err := svc.Store.DocumentInfo(svc.key(r.Kind, r.Name))
-	if err != nil {
-		return draft, nil, err
 	}
 	draft.Terms.Base = baseFor(draft.Terms, history, time.Now())
 	documents, err := svc.Store.CountDocuments()
@@ -107,37 +115,6 @@ func (svc *Service) CountSitesAtOnce(ctx context.Context, r api.PolicyRequest) i
 		return 0
 	}
 	return len(sites)
-}
-
-// DroppedSites lists the sites that the newest version of a policy targets but the request does not. The policy would
-// go out of force there.
-func (svc *Service) DroppedSites(ctx context.Context, r api.PolicyRequest) ([]string, error) {
-	draft, _, err := svc.buildDraft(ctx, r)
-	if err != nil {
-		return nil, err
-	}
-	return svc.droppedSites(ctx, draft)
-}
-
-func (svc *Service) droppedSites(ctx context.Context, draft issue.Draft) (dropped []string, err error) {
-	history, err := svc.Store.DocumentInfo(svc.key(draft.Kind, draft.Name))
-	if err != nil || history.Newest() == nil {
-		return nil, err
-	}
-	if issue.TermsOf(history.Newest()).Withdrawn || isExpired(history.Newest()) {
-		return nil, nil // it is already out of force everywhere
-	}
-	next, err := draft.Header(svc.Site)
-	if err != nil {
-		return nil, err
-	}
-	all, err := svc.subtreeSites(ctx)
-	for _, s := range svc.targetSites(history.Newest(), all) {
-		if !issue.AppliesTo(svc.Tree, next, identity.Site(s.Site)) {
-			dropped = append(dropped, s.Site)
-		}
-	}
-	return dropped, err
 }
 
 // baseFor returns the base version for a new version with the terms t. A new version may have to wait at a site: for

@@ -55,23 +55,19 @@ func badRequestf(format string, args ...any) error {
 	return api.Problemf(api.CodeBadRequest, "", format, args...)
 }
 
-// Issue signs and commits a policy. Unless r.Shrink is set, it fails if the policy would stop applying at some of its
-// current sites. Unless r.Force is set, it fails if this node would refuse the policy or find it too expensive to
-// evaluate.
+// Issue signs and commits a policy. It fails if the policy's scope would change without confirmation. Unless r.Force is
+// set, it fails if this node would refuse the policy or find it too expensive to evaluate.
 func (svc *Service) Issue(ctx context.Context, r api.PolicyRequest) (noPolicy api.Policy, err error) {
 	draft, _, err := svc.buildDraft(ctx, r)
 	if err != nil {
 		return noPolicy, err
 	}
-	if !r.Shrink {
-		switch dropped, err := svc.droppedSites(ctx, draft); {
-		case err != nil:
-			return noPolicy, err
-		case len(dropped) > 0:
-			return noPolicy, api.Problemf(api.CodeShrinks,
-				`if that is meant, add --shrink (in the API "shrink": true); to try it at some sites first, use --canary`,
-				"%s %s would no longer apply at %d of its sites, such as %s", r.Kind, r.Name, len(dropped), dropped[0])
-		}
+	change, err := svc.compareScope(ctx, draft)
+	if err != nil {
+		return noPolicy, err
+	}
+	if err := checkScopeConfirmed(r, change); err != nil {
+		return noPolicy, err
 	}
 	if !r.Force {
 		err = svc.CheckLocally(ctx, r)

@@ -193,6 +193,12 @@ func Check(w io.Writer, c api.PolicyCheck, dryRun bool) error {
 	if len(changes.DroppedSites) > 0 {
 		fmt.Fprintln(w, printer.T("it goes out of force at"), terminal.Clean(strings.Join(changes.DroppedSites, " ")))
 	}
+	if len(changes.AddedSites) > 0 {
+		fmt.Fprintln(w, printer.T("it is widened to"), terminal.Clean(strings.Join(changes.AddedSites, " ")))
+	}
+	if changes.LosesEnd {
+		fmt.Fprintln(w, printer.T("it loses its end"))
+	}
 	header := []string{"site", "wave>", "verdict", "cost>"}
 	if dryRun {
 		header = append(header, "packets>", "hits now>", "then>", "a day>")

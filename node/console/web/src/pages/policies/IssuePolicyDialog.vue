@@ -99,6 +99,8 @@ const preview = usePreview(
  * The previewed request and its `changes`; undefined while the user edits. In `changes`:
  * - `shrinks`: the policy would lose half or more of its entries.
  * - `leaves`: the sites at which it would no longer be in force.
+ * - `reaches`, `loses_end`: the sites to which it would be widened, and whether it would no longer end.
+ * - `scope`: its targets and terms, with those that it inherits from an earlier version of the same name.
  * - `account`: the counts and notes from converting the uploaded files.
  * - `refusal`: the reason why the node would not sign it.
  * - `from`: the version that it was compared with.
@@ -110,7 +112,8 @@ const previewed = computed(() => preview.answer)
 const refusal = computed(() => previewed.value?.changes.refusal ?? '')
 const lossConfirmed = ref(false)
 const ownAddressesConfirmed = ref(false)
-watch(previewed, () => (lossConfirmed.value = ownAddressesConfirmed.value = false))
+const wideningConfirmed = ref(false)
+watch(previewed, () => (lossConfirmed.value = ownAddressesConfirmed.value = wideningConfirmed.value = false))
 const { run, busy, error } = useAction()
 // Discard the preview on an edit. Otherwise an edit made while it loads would be shown but not signed.
 watch([form, files, terms, rolloutPlan], () => (requestToPreview.value = undefined), { deep: true })
@@ -125,7 +128,8 @@ const describeTargets = (targets: string[]) =>
 const consequences = computed(() => {
   const changes = previewed.value?.changes
   if (!changes || refusal.value) return undefined
-  const where = [describeTargets(form.targets), ...describeTerms(terms.value)].join(' · ')
+  const scope = changes.scope ?? { targets: form.targets, terms: terms.value }
+  const where = [describeTargets(scope.targets), ...describeTerms(scope.terms)].join(' · ')
   return [
     t('policies.change_summary', { ...changes, n: formatCount(changes.entries_after) }),
     t(rolloutPlan.value ? 'rollout.recipients' : 'policies.recipients', { where }),
@@ -133,6 +137,12 @@ const consequences = computed(() => {
 })
 const refusedEntries = computed(() => previewed.value?.changes.account?.refused?.map((text) => ({ text })) ?? [])
 const losesEntriesOrSites = computed(() => !!previewed.value?.changes.shrinks || !!previewed.value?.changes.leaves)
+/** Says how the policy would be widened, or is empty. */
+const widening = computed(() => {
+  const { reaches, loses_end: losesEnd } = previewed.value?.changes ?? {}
+  const moreSites = reaches && t('policies.more_targets', { names: formatNames(reaches.map(nameOf)) })
+  return [moreSites, losesEnd && t('policies.loses_end')].filter(Boolean).join(t('word.comma'))
+})
 /** Whether to offer another preview that leaves out the rules that the node cannot accept. */
 const maySkipRefusedRules = computed(
   () => refusal.value && ['ruleset', 'sigma'].includes(form.kind) && !previewed.value?.request.skip_refused,
@@ -145,6 +155,7 @@ const signable = computed(
     !!preview.checked &&
     !refusal.value &&
     (!losesEntriesOrSites.value || lossConfirmed.value) &&
+    (!widening.value || wideningConfirmed.value) &&
     (!blockedOwnAddresses.value || ownAddressesConfirmed.value),
 )
 const ready = computed(() => !busy.value && !preview.busy && (previewed.value ? signable.value : !tooLarge.value))
@@ -164,11 +175,15 @@ const confirmColumns = () =>
   })
 
 async function startPreview() {
+  const { tiers = [], labels = [], until } = terms.value
   requestToPreview.value = {
     kind: form.kind,
     name: form.name,
     targets: form.targets,
     terms: terms.value,
+    // The form began with the previous version's sites and end, so an empty field is the user's choice.
+    all_sites: !!previous && form.targets.length + tiers.length + labels.length === 0,
+    no_end: !!previous && !until,
     rollout: rolloutPlan.value,
     ...(files.value.length
       ? { files: await encodeFiles(files.value) }
@@ -195,6 +210,7 @@ async function issue() {
         // These two confirm that the policy may lose half or all of its entries.
         shrink: lossConfirmed.value,
         empty: lossConfirmed.value,
+        widen: wideningConfirmed.value,
       },
     }),
   )
@@ -230,7 +246,7 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
     :confirm-label="t(previewed ? 'policies.issue_button' : 'policies.preview')"
     :ready="ready"
     :error="preview.error ? describeError(preview.error) : error"
-    :danger="losesEntriesOrSites || !!blockedOwnAddresses"
+    :danger="losesEntriesOrSites || !!widening || !!blockedOwnAddresses"
     @confirmed="run(previewed ? issue : startPreview)"
     @cancel="emit('done')"
   >
@@ -302,6 +318,10 @@ function describeMistake(mistake: Schemas['RuleMistake']) {
       <label v-if="previewed.changes.leaves" class="inline bad">
         <input v-model="lossConfirmed" type="checkbox" />
         {{ t('policies.confirm_fewer_targets', { names: formatNames(previewed.changes.leaves.map(nameOf)) }) }}
+      </label>
+      <label v-if="widening" class="inline bad">
+        <input v-model="wideningConfirmed" type="checkbox" />
+        {{ t('policies.confirm_widening', { how: widening }) }}
       </label>
       <p>
         <button type="button" class="link" :disabled="busy" @click="requestToPreview = undefined">
