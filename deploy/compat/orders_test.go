@@ -17,13 +17,18 @@ import (
 	"fengsui/internal/testenv"
 )
 
-// deviceScript blocks an address by creating a file of that name in its own folder.
+const isolatedSuffix = "-isolated"
+
+// deviceScript blocks an address by creating a file of that name in its own folder. An isolation's has isolatedSuffix.
 const deviceScript = `#!/bin/sh
 cd "$(dirname "$0")" || exit
 case $1 in
 block) touch "$2" ;;
 unblock) rm -f "$2" ;;
 blocked) if [ -e "$2" ]; then echo yes; else echo no; fi ;;
+isolate) touch "$2-isolated" ;;
+release) rm -f "$2-isolated" ;;
+isolated) if [ -e "$2-isolated" ]; then echo yes; else echo no; fi ;;
 esac
 `
 
@@ -34,7 +39,7 @@ func (n *node) blockOnDevice() {
 	n.run("enforce", "method", "device", "border")
 }
 
-// awaitDeviceBlocks waits until the node's device blocks exactly these addresses, which are sorted.
+// awaitDeviceBlocks waits until the node's device blocks exactly these addresses.
 func (n *node) awaitDeviceBlocks(want ...string) {
 	n.Helper()
 	n.until(func() string {
@@ -43,7 +48,7 @@ func (n *node) awaitDeviceBlocks(want ...string) {
 		for i := range got {
 			got[i] = filepath.Base(got[i])
 		}
-		if !slices.Equal(got, want) {
+		if !slices.Equal(got, slices.Sorted(slices.Values(want))) {
 			return fmt.Sprintf("the device of %s blocks %q, want %q", n.name, got, want)
 		}
 		return ""
