@@ -2,7 +2,6 @@ package orders
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"fengsui/federation/ledger"
@@ -15,24 +14,30 @@ func (s *Store) Record(ctx context.Context, list []Order) error {
 	if err != nil {
 		return err
 	}
-	var missing []pendingChange
+	missing := map[Verb][]pendingChange{}
 	for i := range list {
-		missing = append(missing, s.listMissing(index, &list[i])...)
+		for _, change := range s.listMissing(index, &list[i]) {
+			missing[change.Verb] = append(missing[change.Verb], pendingChange{&list[i], change})
+		}
 	}
 	ctx = ledger.WithActor(ctx, ledger.Actor{}, nil)
-	for batch := range slices.Chunk(missing, batchSize) {
-		var changed []*Order
-		for _, c := range batch {
-			changed = append(changed, c.order)
+	// Lifts come first, so that an order which was undone is never in force.
+	for _, verb := range []Verb{Lift, Give} {
+		for batch := range slices.Chunk(missing[verb], batchSize) {
+			var changed []*Order
+			for _, c := range batch {
+				changed = append(changed, c.order)
+			}
+			if err := s.appendChanges(ctx, describeForAudit(Change{Verb: verb}, changed), batch); err != nil {
+				return err
+			}
 		}
-		label := describeForAudit(batch[len(batch)-1].change, slices.Compact(changed))
-		err = errors.Join(err, s.appendChanges(ctx, label, batch))
 	}
-	return err
+	return nil
 }
 
 // listMissing returns the changes of an order that are this site's to store, and that the log lacks.
-func (s *Store) listMissing(index *Index, o *Order) (missing []pendingChange) {
+func (s *Store) listMissing(index *Index, o *Order) (missing []Change) {
 	entries := listEntries(o)
 	if len(entries) == 0 || !s.cfg.Tree.Contains(s.cfg.Site, o.Site) {
 		return nil
@@ -53,7 +58,7 @@ func (s *Store) listMissing(index *Index, o *Order) (missing []pendingChange) {
 		isStored := slices.ContainsFunc(known.History, func(c Change) bool { return c.Verb == e.Verb })
 		mayLift := e.Verb != Lift || known.Owner == "" || known.MayBeChangedBy(s.cfg.Site)
 		if !isStored && mayLift && (isOwn || isSameTier(e.By.Site, s.cfg.Site)) {
-			missing = append(missing, pendingChange{o, e.Change})
+			missing = append(missing, e.Change)
 		}
 	}
 	return missing
