@@ -140,23 +140,48 @@ func AwaitSites(ctx context.Context, f *command.Flags, c *api.Client, list []ord
 	}
 	deadline := time.Now().Add(answerTimeout)
 	return command.Poll(ctx, f.Env, true, func() (string, error) {
+		awaited := map[string]*orders.Status{}
 		for i := range list {
-			if !isAwaited(list[i]) {
-				continue
+			if isAwaited(list[i]) {
+				awaited[list[i].ID] = &list[i]
 			}
-			current, err := ListOrders.Call(ctx, c, blocking.OrderFilter{Target: list[i].ID, Ended: true})
-			if err != nil {
-				return "", err
-			}
-			if len(current.Orders) > 0 {
-				list[i] = current.Orders[0]
-			}
+		}
+		if err := refreshOrders(ctx, c, awaited); err != nil {
+			return "", err
 		}
 		if time.Now().Before(deadline) && slices.ContainsFunc(list, isAwaited) {
 			return "waiting for the sites to answer", nil
 		}
 		return "", nil
 	})
+}
+
+// refreshOrders reads orders again, and takes them out of the map. A table with many ends gives many, which
+// are read by the page.
+func refreshOrders(ctx context.Context, c *api.Client, byID map[string]*orders.Status) error {
+	const pageSize, maxSingleReads = 1000, 20
+	read := func(filter blocking.OrderFilter) (count int, err error) {
+		page, err := ListOrders.Call(ctx, c, filter)
+		for _, o := range page.Orders {
+			if old := byID[o.ID]; old != nil {
+				*old = o
+				delete(byID, o.ID)
+			}
+		}
+		return len(page.Orders), err
+	}
+	for offset, count := 0, pageSize; len(byID) > maxSingleReads && count == pageSize; offset += pageSize {
+		var err error
+		if count, err = read(blocking.OrderFilter{Ended: true, Offset: offset, Limit: pageSize}); err != nil {
+			return err
+		}
+	}
+	for id := range byID {
+		if _, err := read(blocking.OrderFilter{Target: id, Ended: true}); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func presentResult(f *command.Flags, result blocking.OrderResult, err error) error {
