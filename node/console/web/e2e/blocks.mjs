@@ -46,6 +46,10 @@ async function startTree(stage) {
   await outside.serve('ok')
   const first = await tree.addSite(stage, city, '广州市')
   const cityNodes = [first, await tree.addNode(first, 'n2'), await tree.addNode(first, 'n3')]
+  await until('the city has three nodes and a leader', async () => {
+    const { nodes } = JSON.parse(await first.cli('topology', 'show', '--json').catch(() => '{}'))
+    return nodes?.filter((node) => node.alive).length === 3 && nodes.some((node) => node.leader)
+  })
   const counties = await Promise.all([
     tree.setUpSite(await tree.addMachineBehindNAT(), first, behindNAT, '天河区'),
     tree.addSite(first, declining, '白云区'),
@@ -147,7 +151,7 @@ async function changeInConsole(stage, { address }, verb) {
   await stage.sees('dialog h2', `${verb}对 ${address} 的封禁`)
   await checkBothWidths(stage, `blocks-dialog-${address}`)
   await stage.press('dialog', `${verb}封禁`)
-  await stage.page.waitForSelector('dialog', { state: 'detached' })
+  await stage.page.waitForSelector('dialog[open]', { state: 'detached' })
 }
 
 async function expectOverview(stage, name, printed, shown) {
