@@ -25,7 +25,7 @@ type AddressStatus struct {
 	Lifting    []blockstate.Effect `json:"lifting,omitempty" doc:"at the sites that have not reported that its orders were lifted"`
 	NotStopped []string            `json:"not_stopped,omitempty" doc:"the traffic that passes where it is blocked or isolated"`
 
-	StillListed []orders.StillListed `json:"still_listed,omitempty" doc:"the lists of sites below that block it although an order was lifted"`
+	StillListed []orders.StillListed `json:"still_listed,omitempty" doc:"the lists of sites below that block it after a lift"`
 }
 
 // ReadBlocks returns the present account with its block lists.

@@ -227,7 +227,8 @@ func TestAnIsolationIsConfirmedWithItsEnd(t *testing.T) {
 	} {
 		p := blockstate.Place{Target: testHost, State: blockstate.InForce, Reach: blockstate.ReachAll, Until: now.Add(held)}
 		checkEnd(&p, order.Until, now)
-		effects := blockstate.Combine(blockstate.Isolate, []blockstate.Order{order}, map[identity.Site][]blockstate.Place{testSite: {p}}, now)
+		places := map[identity.Site][]blockstate.Place{testSite: {p}}
+		effects := blockstate.Combine(blockstate.Isolate, []blockstate.Order{order}, places, now)
 		if e := effects[blockstate.Key{Site: testSite, Target: testHost}]; e.Outcome.State != want || !e.Until.Equal(p.Until) {
 			t.Errorf("an agent that holds it for %v gives %+v, want %s with that end", held, e, want)
 		}

@@ -113,7 +113,7 @@ type Effect struct {
 	Summary string        `json:"summary"`
 	By      []Person      `json:"by"`
 	Since   time.Time     `json:"since,omitzero" doc:"when a place last failed, or else when its reach came into force"`
-	Until   time.Time     `json:"until" doc:"when its reach ends; with no place in force, the end that one has held, or else that of its last order"`
+	Until   time.Time     `json:"until" doc:"when its reach ends; with no place in force, an early end or else that of its last order"`
 	Places  []Place       `json:"places"`
 	Outcome Outcome       `json:"outcome"`
 }

@@ -65,7 +65,7 @@ type Status struct {
 	Effects   []blockstate.Effect `json:"effects" doc:"at each site; of a lifted order, where the lift is not confirmed"`
 	Lifting   []identity.Site     `json:"lifting,omitempty" doc:"the sites of remains"`
 
-	Remains     []blockstate.Effect `json:"remains,omitempty" doc:"of an active order: where a lift for a target or a site is not confirmed"`
+	Remains     []blockstate.Effect `json:"remains,omitempty" doc:"of an active order: where a partial lift is not confirmed"`
 	StillListed []StillListed       `json:"still_listed,omitempty" doc:"the block lists that block what has been lifted"`
 }
 
