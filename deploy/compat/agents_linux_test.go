@@ -75,7 +75,7 @@ func (t *tree) connectHost(program, name string, number int) *host {
 	pid := strconv.Itoa(holder.Process.Pid)
 	h := &host{node: t.node(program, name), address: fmt.Sprint("10.9.0.", number), enter: "nsenter -n -t " + pid + " "}
 	t.write("system/etc/os-release", "ID=debian\n")
-	t.runShell("ip link add " + name + " type veth peer name eth0 netns " + pid + "; ip link set " + name + " master lan up; " +
+	t.runShell("ip link add port" + pid + " type veth peer name eth0 netns " + pid + "; ip link set port" + pid + " master lan up; " +
 		h.enter + "ip addr add " + h.address + "/24 dev eth0; " + h.enter + "ip link set eth0 up")
 	return h
 }
@@ -156,7 +156,8 @@ func (n *node) wantCutOff(h *host, end time.Time) {
 		n.check(json.Unmarshal(text, &account))
 		isAccounted := len(account.Orders) == 1 && account.Orders[0].State == "in_force" && isNear(account.Orders[0].Effects[0].Until)
 		if !isNear(atSite) || !isNear(onHost.IsolatedUntil) || !isAccounted {
-			return fmt.Sprintf("%s: got %v at the site, %v on the host and the orders %s, want %v", h.name, atSite, onHost.IsolatedUntil, text, end)
+			return fmt.Sprintf("%s: got %v at the site, %v on the host and the orders %s, want %v",
+				h.name, atSite, onHost.IsolatedUntil, text, end)
 		}
 		return ""
 	})
@@ -230,8 +231,7 @@ func TestClonesAreNamedAndIsolatedOneByOne(t *testing.T) {
 		t.runShell("mkdir -m 700 clone; cp -p web/key web/host.json clone")
 		clone.startAgent()
 		site.shows("10.9.0.11,10.9.0.12", "host", "list")
-		site.shows("10.9.0.11, 10.9.0.12", "node", "status")
-		site.shows("10.9.0.11, 10.9.0.12", "node", "doctor")
+		site.shows("host keys: hosts whose key several machines use: 1, such as web from 10.9.0.11, 10.9.0.12", "node", "doctor")
 		_, err := site.try("host", "isolate", "web", "--reason", "test", "--yes")
 		site.wantText(fmt.Sprint(err), "10.9.0.11, 10.9.0.12")
 

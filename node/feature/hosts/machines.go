@@ -78,7 +78,10 @@ func (s *Status) lacksMachine(m machine) bool {
 	return len(s.Machines) > 0 && !slices.ContainsFunc(s.Machines, m.isSame)
 }
 
-func (m *machine) isSame(other machine) bool { return m.Run == other.Run && m.Address == other.Address }
+// isSame ignores the address of a translator, which may change with every check-in.
+func (m *machine) isSame(other machine) bool {
+	return m.Run == other.Run && (m.From == other.From || m.Address == "" && other.Address == "")
+}
 
 // listCloneAddresses returns the addresses of the machines that share the host's key, or nil if there is only one.
 func (s *Status) listCloneAddresses() (addresses []string) {
@@ -99,11 +102,15 @@ func (s *Status) noteMachine(old *Status, run string, interval time.Duration) {
 		list[len(list)-1].Seen = old.LastSeen
 	}
 	list = slices.DeleteFunc(list, func(m machine) bool { return time.Since(m.Seen) > silentAfter })
-	current := machine{Run: run, Address: s.Address}
+	current := machine{Run: run, Address: s.Address, From: s.RemoteAddress}
 	if i := slices.IndexFunc(list, current.isSame); i >= 0 {
 		current = list[i]
 		list = slices.Delete(list, i, i+1)
 		current.markClones(list[i:], interval)
+		// The findings that verify an address may be another clone's.
+		if s.Address != "" || !current.IsClone {
+			current.Address = s.Address
+		}
 	} else {
 		for j := range list {
 			// This is probably the same machine after a restart. If not, the other will come back.
@@ -146,8 +153,10 @@ func (s *Status) noteIsolation(reported *protocol.Isolation, wanted *Isolation) 
 		} else if end.Sub(m.Until).Abs() > endTolerance {
 			m.Until = end.UTC()
 		}
+	// An agent of release 0.7.0 says only which order it has carried out. If it outlasts that, it has had a later one.
+	case !m.Until.IsZero() && time.Since(m.Until) > endTolerance && !wanted.isActive():
+		m.Decided, m.Until = m.Until, time.Time{}
 	case wanted.isActive():
-		// An agent of release 0.7.0 says only which order it has carried out.
 		if outcome := s.outcome(wanted.orderID()); outcome != nil && outcome.Error == "" {
 			m.Decided, m.Until = wanted.Since, wanted.Until
 		}

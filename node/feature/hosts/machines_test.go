@@ -34,6 +34,7 @@ func TestOnlyMachinesThatTakeTurnsAreClones(t *testing.T) {
 		"two clones":                    {"a@1 b@2 a@1", 2},
 		"one of them restarts":          {"a@1 b@2 a@1 c@2 a@1 c@2", 2},
 		"one of them has gone":          {"a@1 b@2 a@1 10m a@1 10m a@1", 0},
+		"an address is verified late":   {"a@1 b@~2 a@1 b@2 a@1 b@~2 a@1", 2},
 		"behind one translator":         {"a@~1 b@~1 a@~1", 2},
 		"copies of a running machine":   {"a@1 a@2 a@1 a@2 a@1 a@2 a@1", 2},
 		"old agents":                    {"@1 @2 @1 @2 @1 @2 @1", 2},

@@ -133,6 +133,23 @@ func TestAForgottenIsolationShowsAndCanBeEnded(t *testing.T) {
 	}
 }
 
+func TestAnOldAgentThatOutlastsItsOrderIsStillShownAsIsolated(t *testing.T) {
+	play(t, func(t *testing.T, s *site) {
+		web := s.puppet("web")
+		report := protocol.Report{Condition: protocol.Condition{Allows: []string{protocol.DoIsolate}}}
+		checkIn := func() protocol.Answer { return must(web.visit(protocol.Hello{Host: "web"}, report)) }
+		checkIn()
+		s.ok(s.Isolate(t.Context(), "web", isolationFor(time.Minute)))
+		report.Condition.Isolated = true
+		report.Outcome = &protocol.Outcome{Order: s.is("web", Isolating).Isolation.orderID()}
+		checkIn()
+		pass(2 * time.Minute)
+		if checkIn().Order != nil || !s.is("web", Isolated).Forgotten {
+			t.Error("the isolation is ended, or not marked as forgotten")
+		}
+	})
+}
+
 func TestAStoredIsolationBecomesOneOrder(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		m := s.machine("web", protocol.DoIsolate)

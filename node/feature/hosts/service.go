@@ -193,14 +193,15 @@ func (svc *Service) statusOf(m *Member) *Status {
 	return &Status{Enrolled: m.Enrolled}
 }
 
-// Run stores the statuses of hosts until ctx ends. On the leader, it also migrates isolations, advances update roll-outs,
+// Run stores the statuses of hosts and migrates isolations until ctx ends. On the leader, it also advances update roll-outs,
 // raises alerts for silent hosts and updates the statistics. It is idle while there are no hosts.
 func (svc *Service) Run(ctx context.Context) error {
 	monitor := leaderMonitor{Service: svc, started: time.Now()}
 	maintain := func(ctx context.Context) (time.Duration, error) {
-		err := svc.saveStatuses()
+		// Every node migrates, because the leader may be of the release that has stored the isolations.
+		err := errors.Join(svc.saveStatuses(), svc.migrateIsolations(ctx))
 		if svc.cfg.Jobs.IsLeader() {
-			err = errors.Join(err, svc.migrateIsolations(ctx), svc.advanceRollouts(ctx), monitor.runOnce())
+			err = errors.Join(err, svc.advanceRollouts(ctx), monitor.runOnce())
 		}
 		switch {
 		case svc.members.Len() > 0:

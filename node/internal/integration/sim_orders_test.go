@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/analyze/evidence"
 	"fengsui/cascade/acts"
 	"fengsui/node/api"
@@ -401,18 +402,25 @@ func TestAnIsolationEntersTheListOfWorkWhenASiblingClaimsItsHost(t *testing.T) {
 	bubble(t, func(s *sim) {
 		s.firewallCapacity = 100
 		city := s.add("440100", "n1", "")
-		county, sibling := city.child("440106"), city.child("440111")
-		blockOnMachines(county, sibling)
-		const victim = "10.111.0.5"
-		county.raiseAlert(alertcodec.Known{}.Label(newCheckIn(netip.MustParseAddr(victim), evidence.Conclusive)))
-		county.awaitOutput("compromised list", "", victim)
+		county := city.child("440106")
+		blockOnMachines(county)
+		const victim = "10.2.0.80"
+		raiseWebShell := func(n *simNode) {
+			a := &alert.Alert{
+				Detector: alert.Signature, SID: 7, Grade: alert.High, Msg: "Web shell", Target: alert.SideDestination,
+				Src: netip.MustParseAddrPort(infectedPC + ":50000"), Dst: netip.MustParseAddrPort(victim + ":80"),
+			}
+			a.SetLabel(evidence.Label, "web_shell victim:conclusive")
+			n.node.Alerts.Raise(a)
+			n.awaitOutput("compromised list", "", victim)
+		}
+		raiseWebShell(county)
 		county.wantOutput("response isolate", victim+" --reason test", "in force")
 
-		county.wantOutput("capture home", "10.106.0.0/16")
-		sibling.wantOutput("capture home", "10.111.0.0/16")
+		raiseWebShell(city.addCountyWithRanges("440111", "10.2.0.0/16"))
 		for _, n := range []*simNode{county, city} {
 			n.awaitOutput("duty list", "", "The isolation of "+victim+" has not been lifted")
 		}
-		city.wantOutput("duty list", "", "the host belongs to")
+		city.awaitOutput("duty list", "", "the host belongs to")
 	})
 }

@@ -383,7 +383,7 @@ func releaseHost(ctx context.Context, c *api.Client, host string) error {
 		switch {
 		case err != nil:
 			return err
-		case h.State == hosts.Online, h.State == hosts.Waiting:
+		case h.State == hosts.Online:
 			return nil
 		case h.State == hosts.Silent, h.State == hosts.Revoked, time.Now().After(deadline):
 			return fmt.Errorf("the release is ordered, but the agent of %s has not confirmed it: "+

@@ -229,6 +229,9 @@ func formatHeading(f *command.Flags, o *orders.Status) string {
 	if o.Device != "" {
 		scope += " (" + o.Device + ")"
 	}
+	if o.Allow != "" {
+		scope += " --allow " + strings.ReplaceAll(o.Allow, " ", ",")
+	}
 	until := command.FormatTime(o.Until)
 	var what string
 	switch o.Action {
