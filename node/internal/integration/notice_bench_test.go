@@ -95,8 +95,8 @@ func BenchmarkCountyAnswersANotice(b *testing.B) {
 	oldest := (days - 1) * claim.Day
 	store := county.startWithPast(
 		pastEvent{event.ClassTraffic, time.Minute, []string{"source.ip", "10.200.0.1", "destination.ip", "192.0.2.100"}},
-		pastEvent{event.ClassTraffic, oldest / 2, []string{"source.ip", "10.200.0.2", "dns.question.name", "WWW.Bad5.example"}},
-		pastEvent{event.ClassTraffic, oldest, []string{"source.ip", "10.200.0.3", "url.domain", "drop11.example", "url.path", "/a.exe"}},
+		pastEvent{event.ClassTraffic, oldest / 2, []string{"source.ip", "10.200.0.2", "dns.question.name", "WWW.Bad105.example"}},
+		pastEvent{event.ClassTraffic, oldest, []string{"source.ip", "10.200.0.3", "url.domain", "drop111.example", "url.path", "/a.exe"}},
 	)
 	sure(0, benchmark.Fill(b.Context(), store, count, oldest))
 	b.ReportMetric(time.Since(began).Seconds(), "s-to-fill")
@@ -106,7 +106,12 @@ func BenchmarkCountyAnswersANotice(b *testing.B) {
 	}
 
 	began = time.Now()
-	view := county.handleNotice(writeLongNotice(), 50)
+	view := sure(noticesmod.Save.Call(b.Context(), county.Client, api.BodyOf(notices.Source{Text: writeLongNotice()})))
+	act := notices.ActRequest{ShouldWatch: true}
+	for _, v := range view.Values {
+		act.Values = append(act.Values, v.Value)
+	}
+	sure(noticesmod.Act.Call(b.Context(), county.Client, noticesmod.ActInput{Number: view.Number, Body: act}))
 	w.waitAtMost(10*time.Minute, "the complete record", func() (err error) {
 		view, err = noticesmod.Show.Call(b.Context(), county.Client, noticesmod.NumberInput{Number: view.Number})
 		return sameText(fmt.Sprint(view.IsComplete), "true", err)
@@ -122,7 +127,7 @@ func BenchmarkCountyAnswersANotice(b *testing.B) {
 	if want := "[10.200.0.1 10.200.0.2 10.200.0.3]"; fmt.Sprint(hosts) != want || !site.IsWhole || site.Days < days {
 		b.Errorf("got the hosts %v in %d days, whole: %t; want %s in all %d days", hosts, site.Days, site.IsWhole, want, days)
 	}
-	if took > limit {
-		b.Errorf("got the answer after %v, want it within %v", took, limit)
+	if took > limit || len(act.Values) != 50 {
+		b.Errorf("got the answer for %d values after %v, want that for 50 within %v", len(act.Values), took, limit)
 	}
 }
