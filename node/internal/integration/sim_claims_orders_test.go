@@ -115,26 +115,43 @@ func (c *orderClaims) changeOrder(n *simNode, isLift bool) {
 		targets = targets[i : i+1]
 		request.Target = targets[0].address
 	}
-	var result blocking.OrderResult
 	if isLift {
-		act := c.act(n, "an order or an address is lifted", "POST /orders/lift", request, &result)
-		for _, target := range targets {
-			target.lifts = append(target.lifts, act)
-		}
+		c.lift(n, request, targets)
 	} else {
-		// Each extension ends later than all before it.
-		c.extensions++
-		request.Duration = 48*time.Hour + time.Duration(c.extensions)*time.Hour
-		act := c.act(n, "an order or an address is extended", "POST /orders/extend", request, &result)
-		for _, target := range targets {
-			target.isExtended = true
-			if act.isCertain && target.until.After(act.ended) {
-				target.until = act.began.Add(request.Duration)
-			}
+		c.extend(n, request, targets)
+	}
+}
+
+func (c *orderClaims) lift(n *simNode, request blocking.ChangeRequest, targets []*simTarget) {
+	var result blocking.OrderResult
+	act := c.act(n, "an order or an address is lifted", "POST /orders/lift", request, &result)
+	if act.isRefused {
+		return
+	}
+	for _, target := range targets {
+		target.lifts = append(target.lifts, act)
+	}
+	c.judgeOrders(n, result.Orders)
+}
+
+func (c *orderClaims) extend(n *simNode, request blocking.ChangeRequest, targets []*simTarget) {
+	// Each extension ends later than all before it.
+	c.extensions++
+	request.Duration = 48*time.Hour + time.Duration(c.extensions)*time.Hour
+	var result blocking.OrderResult
+	act := c.act(n, "an order or an address is extended", "POST /orders/extend", request, &result)
+	if act.isRefused {
+		return
+	}
+	for _, target := range targets {
+		if act.isCertain && target.until.After(act.ended) && !target.isSeparated {
+			target.until = act.began.Add(request.Duration)
 		}
+		target.isExtended = true
+		target.isSeparated = target.isSeparated || request.Target == target.address
 	}
 	for i := range result.Orders {
-		c.judgeStatus(n, &result.Orders[i])
+		c.judgeInForce(n, &result.Orders[i])
 	}
 }
 
@@ -146,22 +163,22 @@ func (n *simNode) readOrders() ([]orders.Status, error) {
 
 func (c *orderClaims) judge(n *simNode) {
 	list, _ := n.readOrders() // an error states nothing
-	for i := range list {
-		c.judgeStatus(n, &list[i])
-	}
+	c.judgeOrders(n, list)
 }
 
-func (c *orderClaims) judgeStatus(n *simNode, status *orders.Status) {
-	if status.Outcome.State != blockstate.OutcomeEnded {
+func (c *orderClaims) judgeOrders(n *simNode, list []orders.Status) {
+	for i := range list {
+		status := &list[i]
 		c.judgeInForce(n, status)
-	}
-	i := slices.IndexFunc(c.orders, func(o *simOrder) bool { return o.id == status.ID })
-	if i < 0 || status.State == orders.Expired {
-		return
-	}
-	for _, target := range c.orders[i].targets {
-		if len(target.lifts) > 0 && (status.State == orders.Lifted || !slices.Contains(status.Addresses, target.address)) {
-			c.judgeLifted(n, c.orders[i], target, status)
+		at := slices.IndexFunc(c.orders, func(o *simOrder) bool { return o.id == status.ID })
+		if at < 0 || status.State == orders.Expired {
+			continue
+		}
+		for _, target := range c.orders[at].targets {
+			isGone := status.State == orders.Lifted || !slices.Contains(status.Addresses, target.address)
+			if isGone && len(target.lifts) > 0 && !target.isSeparated {
+				c.judgeLifted(n, c.orders[at], target, status)
+			}
 		}
 	}
 }

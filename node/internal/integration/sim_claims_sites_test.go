@@ -141,16 +141,24 @@ func (c *siteClaims) judgeDelivered(n *simNode) {
 			delivered += int(stream.Delivered)
 		}
 	}
-	if !c.isWorking(c.city) {
-		return
+	// The gravest alerts may take the direct route.
+	held := map[string]bool{}
+	for _, above := range []*simNode{c.city, c.province} {
+		if !c.isWorking(above) || above.catchUp() != nil {
+			return
+		}
+		for _, a := range above.listAlerts(n.cfg.Site) {
+			held[a.ID] = true
+		}
 	}
-	// A node that has just started is still applying its log.
-	ctx, cancel := context.WithTimeout(c.t.Context(), callTimeout)
+	c.judgeClaim(n, "delivered", len(held) >= delivered, "%d alerts, of which the sites above hold %d", delivered, len(held))
+}
+
+// catchUp waits until n has applied all that its site has committed.
+func (n *simNode) catchUp() error {
+	ctx, cancel := context.WithTimeout(n.s.t.Context(), callTimeout)
 	defer cancel()
-	if c.city.node.Cluster.Catchup(ctx) == nil {
-		held := len(sure(c.city.alerts(n.cfg.Site)))
-		c.judgeClaim(n, "delivered", held >= delivered, "%d alerts, of which the city holds %d", delivered, held)
-	}
+	return n.node.Cluster.Catchup(ctx)
 }
 
 func (c *siteClaims) readStatistics(period string) (stats.Summary, error) {
@@ -159,20 +167,21 @@ func (c *siteClaims) readStatistics(period string) (stats.Summary, error) {
 	return summary, err
 }
 
-// listAlertIDs returns the alerts of a period at n. They include those that the sites have raised by themselves.
-func (n *simNode) listAlertIDs(period stats.Period) (ids []string) {
-	for filter := (api.AlertFilter{Limit: 1000}); ; {
+// listAlerts returns the alerts at n of one site, or of all. They include those that the sites have raised by themselves.
+func (n *simNode) listAlerts(origin string) (alerts []api.Alert) {
+	filter := api.AlertFilter{Origin: origin, Limit: 1000}
+	for {
 		page := sure(n.node.records.Reader.Alerts(n.s.t.Context(), filter))
-		for _, a := range page.Alerts {
-			if !a.Time.Before(period.From) && a.Time.Before(period.To) {
-				ids = append(ids, a.ID)
-			}
-		}
+		alerts = append(alerts, page.Alerts...)
 		if page.Next == "" {
-			return ids
+			return alerts
 		}
 		filter.After = page.Next
 	}
+}
+
+func (n *simNode) listAlertsOfPeriod(period stats.Period) []api.Alert {
+	return keepIf(n.listAlerts(""), func(a api.Alert) bool { return !a.Time.Before(period.From) && a.Time.Before(period.To) })
 }
 
 // judgeAlertCount allows the province to count no more alerts than the sites have had.
@@ -184,8 +193,8 @@ func (c *siteClaims) judgeAlertCount() {
 	counted := int(summary.Total[stats.Alerts])
 	for _, n := range c.listRunning() {
 		if counted > len(c.seenAlerts) {
-			for _, id := range n.listAlertIDs(summary.Period) {
-				c.seenAlerts[id] = true
+			for _, a := range n.listAlertsOfPeriod(summary.Period) {
+				c.seenAlerts[a.ID] = true
 			}
 		}
 	}
@@ -198,7 +207,7 @@ func (c *siteClaims) checkLastDay() error {
 	if err != nil {
 		return err
 	}
-	counted, held := int(summary.Total[stats.Alerts]), len(c.province.listAlertIDs(summary.Period))
+	counted, held := int(summary.Total[stats.Alerts]), len(c.province.listAlertsOfPeriod(summary.Period))
 	if counted != held {
 		return fmt.Errorf("the statistics count %d of %d alerts", counted, held)
 	}
