@@ -14,8 +14,8 @@ plan: 测试预案 | a plan for tests
 based_on: default
 take: all
 linkage:
-  - {id: server, alert: {level: 1, rule: "1000003"}, do: 封禁, whom: 目标, for: 5小时, clause: test}
-  - {id: host, alert: {level: 1, rule: "1000003"}, do: 隔离, whom: 来源, for: 6小时, clause: test}
+  - {id: server, alert: {level: 4, rule: "1000003"}, do: 封禁, whom: 目标, for: 5小时, clause: test}
+  - {id: host, alert: {level: 4, rule: "1000003"}, do: 隔离, whom: 来源, for: 6小时, clause: test}
 `
 
 // readDeviceEnds returns the ends of the node's active device entries, by address.
@@ -73,11 +73,12 @@ func TestEveryKindOfBlockOfTheLastReleaseKeepsItsEnd(t *testing.T) {
 	city.run("block", ordered, "--site", "440106", "--duration", "7h", "--reason", "notice")
 	city.run("response", "isolate", hostOrdered, "--site", "440106", "--duration", "8h", "--reason", "ransomware")
 	all := []string{countyHost + isolatedSuffix, hostOnDevice + isolatedSuffix, hostOrdered + isolatedSuffix}
-	all = append(all, onAlert, ordered, onDevice, byPlan)
+	// The site's own device also blocks a host that the whole site isolates.
+	all = append(all, hostOrdered, onAlert, ordered, onDevice, byPlan)
 	county.awaitDeviceBlocks(all...)
 	var ends map[string]time.Time
 	county.until(func() string {
-		if ends = county.readDeviceEnds(); len(ends) != len(all) {
+		if ends = county.readDeviceEnds(); len(ends) != len(all)-1 {
 			return fmt.Sprintf("the active entries are %v, want %q", ends, all)
 		}
 		return ""
@@ -93,7 +94,7 @@ func TestEveryKindOfBlockOfTheLastReleaseKeepsItsEnd(t *testing.T) {
 	all = append(all, later)
 	county.awaitDeviceBlocks(all...)
 
-	county.run("block", brief, "--duration", "20s", "--reason", "notice")
+	county.run("block", brief, "--duration", "45s", "--reason", "notice")
 	upgrade(current, county)
 	for address, end := range ends {
 		county.awaitOrderInForce(address, end)
