@@ -25,7 +25,9 @@ func (s *Service) listAgentAddresses(o *orders.Order) []string {
 	defer s.reportsMu.Unlock()
 	var addresses []string
 	for _, p := range s.reports[blockstate.Key{Site: o.Site, Target: siteReport}].Places {
-		if p.Kind == blockstate.OnAgent && p.Name == o.Agent() {
+		// An order that has ended is not about a later isolation of its host, or of a clone.
+		isAboutOrder := o.IsActive(s.cfg.Now()) || p.Until.Equal(o.Until)
+		if p.Kind == blockstate.OnAgent && p.Name == o.Agent() && isAboutOrder {
 			addresses = append(addresses, p.Target)
 		}
 	}
