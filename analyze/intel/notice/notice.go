@@ -3,6 +3,7 @@
 package notice
 
 import (
+	"context"
 	"errors"
 	"net/netip"
 	"slices"
@@ -19,6 +20,8 @@ const TextBytesMax = 4 << 20
 var (
 	ErrEmpty    = errors.New("the notice is empty")
 	ErrTooLarge = errors.New("the notice has more than 4 MiB of text; split it")
+	// ErrTooManyValues means that the text has more than [Options.MaxValues].
+	ErrTooManyValues = errors.New("the notice has too many values")
 )
 
 // Range is the kind of a value such as 192.0.2.200-192.0.2.205. All other kinds are those of package threat.
@@ -85,10 +88,17 @@ type Options struct {
 	IsOwn func(host string) bool
 	// AllowsPrivate ticks a private address that the text lists or calls hostile.
 	AllowsPrivate bool
+	// MaxValues ends the reading at the first different value beyond it. 0 means no limit.
+	MaxValues int
 }
 
 // Read reads a notice, which may be plain text, Markdown or HTML in UTF-8. A text without any value is not an error.
 func Read(text string, options Options) (Reading, error) {
+	return ReadContext(context.Background(), text, options)
+}
+
+// ReadContext is like [Read], and stops when ctx ends.
+func ReadContext(ctx context.Context, text string, options Options) (Reading, error) {
 	if len(text) > TextBytesMax {
 		return Reading{}, ErrTooLarge
 	}
@@ -96,9 +106,13 @@ func Read(text string, options Options) (Reading, error) {
 	if !slices.ContainsFunc(lines, func(l line) bool { return l.text != "" }) {
 		return Reading{}, ErrEmpty
 	}
-	paragraphs := joinLines(lines)
+	paragraphs := joinLines(ctx, lines)
+	mentions, err := findMentions(ctx, paragraphs, options.MaxValues)
+	if err != nil {
+		return Reading{}, err
+	}
 	reading := readParticulars(lines, paragraphs)
-	reading.Candidates = listCandidates(findMentions(paragraphs), options)
+	reading.Candidates = listCandidates(mentions, options)
 	return reading, nil
 }
 

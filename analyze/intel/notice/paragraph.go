@@ -1,6 +1,7 @@
 package notice
 
 import (
+	"context"
 	"slices"
 	"strings"
 	"unicode"
@@ -36,8 +37,8 @@ func (p paragraph) touchesDoubt(v value) bool {
 	return i < len(p.doubts) && p.doubts[i] <= v.end+1
 }
 
-// joinLines undoes the line breaks of a page.
-func joinLines(lines []line) (paragraphs []paragraph) {
+// joinLines undoes the line breaks of a page. It returns nil if ctx ends.
+func joinLines(ctx context.Context, lines []line) (paragraphs []paragraph) {
 	lines = dropPageMargins(lines)
 	fixSplitSigns(lines)
 	page := measureLayout(lines)
@@ -55,6 +56,9 @@ func joinLines(lines []line) (paragraphs []paragraph) {
 	}
 	isAfterBlank, owed := false, 0
 	for i, l := range lines {
+		if ctx.Err() != nil {
+			return nil
+		}
 		if l.text == "" {
 			isAfterBlank = true
 			continue

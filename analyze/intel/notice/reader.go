@@ -1,9 +1,11 @@
 package notice
 
 import (
+	"context"
 	"slices"
 	"strings"
 
+	"fengsui/analyze/intel/threat"
 	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
@@ -29,14 +31,24 @@ var (
 	inboundWords  = lazyregexp.New(`(?i)遭受?.{0,12}攻击|扫描|爆破|暴力破解|注入|inbound|scan|brute`)
 )
 
-func findMentions(paragraphs []paragraph) []mention {
+func findMentions(ctx context.Context, paragraphs []paragraph, maxValues int) ([]mention, error) {
 	r := reader{isMail: beginsWithMailHeader(paragraphs)}
 	// Only a text that names a destination can mean an infected host by its source.
 	hasDestination := slices.ContainsFunc(paragraphs, func(p paragraph) bool {
 		return strutil.ContainsAny(strings.ToLower(p.text), "目的ip", "目的地址", "目的 ip", "对端", "dst", "destination")
 	})
+	isCounted := map[threat.Observable]bool{}
 	for i, p := range paragraphs {
 		values := joinSpacedDigests(p.text, findValues(p.text))
+		for _, v := range values {
+			isCounted[v.Observable] = true
+		}
+		switch {
+		case ctx.Err() != nil:
+			return nil, ctx.Err()
+		case maxValues > 0 && len(isCounted) > maxValues:
+			return nil, ErrTooManyValues
+		}
 		if hasDestination {
 			r.noteDirectionOfBlock(paragraphs[i:])
 			r.noteDirection(p.text)
@@ -52,7 +64,7 @@ func findMentions(paragraphs []paragraph) []mention {
 		r.isMail = r.isMail && isKeyed(p.text) && (i+1 == len(paragraphs) || !paragraphs[i+1].isAfterBlank)
 		r.isInRequest = strings.Contains(p.text, " HTTP/1.")
 	}
-	return r.mentions
+	return r.mentions, ctx.Err()
 }
 
 // envelopeField matches the fields of a mail's header that name its parties.

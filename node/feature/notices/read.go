@@ -3,6 +3,7 @@ package notices
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -65,27 +66,30 @@ func cleanLine(text string, maxRunes int) string {
 }
 
 func (svc *Service) readFile(ctx context.Context, source Source) (file noticefile.File, err error) {
+	options := svc.cfg.LoadOptions()
+	options.MaxValues = maxValues
 	switch {
 	case source.File != nil && source.Text != "":
 		return file, badRequestf("", "give the text of the notice or its file, not both")
 	case source.File != nil:
-		file, err = noticefile.Read(ctx, source.File.Name, source.File.Content, svc.cfg.LoadOptions())
+		file, err = noticefile.Read(ctx, source.File.Name, source.File.Content, options)
 	default:
 		file.Text = source.Text
-		file.Reading, err = notice.Read(source.Text, svc.cfg.LoadOptions())
+		file.Reading, err = notice.ReadContext(ctx, source.Text, options)
 	}
 	isWithoutValues := len(file.Candidates)+len(file.Vulnerabilities) == 0
 	switch {
+	case ctx.Err() != nil:
+		return file, ctx.Err()
+	case errors.Is(err, notice.ErrTooManyValues), len(file.Candidates) > maxValues, len(file.Vulnerabilities) > maxVulnerabilities:
+		return file, badRequestf("split it, or import it as intelligence",
+			"up to %d values and %d numbers of vulnerabilities are handled at once, and the notice has more", maxValues, maxVulnerabilities)
 	case err != nil:
 		return file, badRequestf("", "%v", err)
 	case isWithoutValues && file.Warning != nil:
 		return file, badRequestf("", "no value was found, but a part of the notice was not read: %v", file.Warning)
 	case isWithoutValues:
 		return file, badRequestf("", "the notice names no address, domain, URL, file digest or number of a vulnerability")
-	case len(file.Candidates) > maxValues || len(file.Vulnerabilities) > maxVulnerabilities:
-		return file, badRequestf("split it, or import it as intelligence",
-			"the notice has %d values and %d numbers of vulnerabilities, and up to %d and %d are handled at once",
-			len(file.Candidates), len(file.Vulnerabilities), maxValues, maxVulnerabilities)
 	}
 	return file, prevalence.CheckSharing(file.Reading)
 }

@@ -160,3 +160,17 @@ func TestASiteIsNotClearUntilItsOldestMonthIsSearched(t *testing.T) {
 		s.checkCounties(number, "clear 0 0, clear 0 0, found 1 1")
 	})
 }
+
+func TestANoticeWithTooManyValuesIsRefused(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		var text strings.Builder
+		for i := range maxValues + 1 {
+			fmt.Fprintf(&text, "45.%d.%d.7\n", i/250, i%250)
+		}
+		for _, source := range []Source{{Text: text.String()}, {File: &api.PolicyFile{Name: "a.txt", Content: []byte(text.String())}}} {
+			if _, err := s.Preview(t.Context(), source); api.CodeOf(err) != api.CodeBadRequest || !strings.Contains(err.Error(), "up to 2000") {
+				t.Errorf("got %v, want a refusal that names the limit", err)
+			}
+		}
+	})
+}

@@ -38,7 +38,7 @@ func Read(ctx context.Context, name string, data []byte, options notice.Options)
 	if err != nil {
 		return File{}, err
 	}
-	file.Reading, err = notice.Read(file.Text, options)
+	file.Reading, err = notice.ReadContext(ctx, file.Text, options)
 	return file, err
 }
 
