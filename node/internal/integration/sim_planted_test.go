@@ -23,28 +23,46 @@ var plantedCode = []struct{ file, before, code string }{
 	},
 	{
 		"node/soc/decisionlog/copies.go", "var drafts []acts.Draft",
-		`if planted == "evicted-hosts" || planted == "evicted-orders" { return nil }`,
+		`if planted == "evicted-hosts" { return nil }`,
 	},
 	{
-		"node/siem/blocking/orders/maintain.go", "var due []pendingChange",
-		`if planted == "evicted-orders" { return false, nil }`,
+		"node/siem/blocking/orders/record.go", "missing := map[Verb][]pendingChange{}",
+		`if planted == "unrecorded-orders" { return nil }`,
 	},
 	{
 		"node/feature/handback/recovery/lost.go", "offered := stamp{",
 		`if planted == "erased-indicators" && v.GetKind() == "library" { return false, nil }`,
 	},
+	{"node/siem/eventsmod/gaps.go", "if now := time.Now(); m.Store != nil {", `if planted == "forgotten-gaps" { return }`},
+	{"node/soc/past/search.go", "end := cmp.Or(s.Until, s.began)", `if planted == "short-search" { s.Since = s.began.Add(-30 * day) }`},
+	{
+		"node/feature/notices/outcomes.go", `if ticket.Outcome == "false alarm" &&`,
+		`if planted == "any-answer" && !h.Answered.IsZero() { return cases.HostCleaned }`,
+	},
+	{
+		"node/feature/notices/view.go", "v.OpenPoints = v.listClosingPoints()",
+		`if planted == "stale-reply" && v.Reply != nil { v.Reply.IsOutdated = false }`,
+	},
+	{"node/soc/compromise/past.go", "offer := func(past *host) {", `if planted == "changing-past" { from, to = time.Now(), time.Now() }`},
+	{"node/siem/blocking/ends.go", "p.EndsEarly = true", `if planted == "assumed-end" { return }`},
 }
 
 // plantedFaults gives the complaint that each fault must cause, and the first tree to try.
 var plantedFaults = []struct {
-	name, complaint string
-	seed            int
+	name, test, complaint string
+	seed                  int
 }{
-	{"pruning", `runs "" as ruleset`, 9},
-	{"full-firewall", `the firewall of .* holds \[\]`, 136},
-	{"evicted-hosts", `every verdict in every place`, 6},
-	{"evicted-orders", `order \S+ of \d+ is ""|has dropped order`, 7},
-	{"erased-indicators", `indicator \S+ of 440000 is ""`, 12},
+	{"pruning", "TestTrees", `runs "" as ruleset`, 9},
+	{"full-firewall", "TestTrees", `the firewall of .* holds \[\]`, 136},
+	{"evicted-hosts", "TestTrees", `every verdict in every place`, 6},
+	{"unrecorded-orders", "TestTrees", `order \S+ of \d+ is ""`, 7},
+	{"erased-indicators", "TestTrees", `indicator \S+ of 440000 is ""`, 12},
+	{"forgotten-gaps", "TestClaims", `"not found"|"these are all hits"|no gap of`, 3},
+	{"short-search", "TestClaims", `"not found"|"these are all hits"|is not found`, 4},
+	{"any-answer", "TestClaims", `"dealt with"`, 4},
+	{"stale-reply", "TestClaims", `"the reply is up to date"`, 4},
+	{"changing-past", "TestClaims", `the report (lacks|shows) host`, 4},
+	{"assumed-end", "TestClaims", `"in force"`, 3},
 }
 
 // writePlantedOverlay returns the file for the go command's flag -overlay.
@@ -85,7 +103,7 @@ func TestPlantedFaultsFailTheTrees(t *testing.T) {
 			complaint := regexp.MustCompile(".*(" + fault.complaint + ").*")
 			for i := range tries {
 				seed := fault.seed + i*step
-				cmd := exec.CommandContext(t.Context(), program, "-test.run", "^TestTrees$", "-test.timeout", "10m")
+				cmd := exec.CommandContext(t.Context(), program, "-test.run", "^"+fault.test+"$", "-test.timeout", "10m")
 				cmd.Env = append(os.Environ(), "GOMAXPROCS=1", "GOGC=400", "TMPDIR="+memoryDisk(t),
 					"FENGSUI_FAULT="+fault.name, fmt.Sprint("FENGSUI_SEED=", seed))
 				if out, err := cmd.CombinedOutput(); err != nil && complaint.Match(out) {
