@@ -122,3 +122,21 @@ func TestTheFormsThatRelease070SendsAreRead(t *testing.T) {
 		}
 	}
 }
+
+func TestAnEventWithoutAFieldIsNotLessThanAText(t *testing.T) {
+	for _, typed := range []string{"detected<now-1h", "detected<=now-1h", "sensor<n2", "user.name<m"} {
+		encoded, err := Encode(AllStores, typed, 16<<10)
+		if err != nil {
+			t.Fatalf("Encode(%q) = %v, want no error", typed, err)
+		}
+		for _, store := range []string{Events, Logs} {
+			filter, err := ParseFilter(ExpandPart(store, encoded.Text), alertTime)
+			if err != nil || filter.Match(newRow("app", "url.path", "/")) {
+				t.Errorf("%s in %s: got %v or a match, want neither", typed, store, err)
+			}
+		}
+	}
+	checkMatches(t, Logs, newRow("app", "user.name", "li"), true, "user.name<m", "user.name<=li")
+	checkSentSearch(t, AllStores, "detected<now-5m", true)
+	checkSentSearch(t, AllStores, "detected<now-1h", false)
+}

@@ -148,6 +148,9 @@ func (e *expander) expandComparison(n *Node) (*Node, error) {
 		if n.quote == 0 {
 			return nil, errorAt(e.input, n.valueStart, "%s is an address or a prefix, and %q is not", n.Field, text)
 		}
+	// The engine takes an absent field for an empty text, which is less than any other.
+	case strings.HasPrefix(n.Operator, "<") && !quantity.MatchString(text):
+		return join(KindAnd, newTerm(KindPrefix, n.Field, ""), newOrder(n.Field, n.Operator, text)), nil
 	case n.Operator != "=":
 		return newOrder(n.Field, n.Operator, text), nil
 	}
