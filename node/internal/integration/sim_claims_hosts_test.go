@@ -1,6 +1,7 @@
 package integration
 
 import (
+	"cmp"
 	"fmt"
 	"math/rand/v2"
 	"net/netip"
@@ -108,8 +109,9 @@ func (c *hostClaims) judge(n *simNode) {
 		key := hostKey{host.Site, host.Address}
 		if host.State == compromise.Cleaned {
 			history := c.findHistory(key)
-			isCleanedSince := slices.ContainsFunc(history.cleanings, func(a simAct) bool { return !a.ended.Before(host.Last) })
-			c.judgeClaim(n, "cleaned", isCleanedSince, "%v, last active at %s, after %+v", key, host.Last, history)
+			lastActive := cmp.Or(host.LastLogged, host.Last)
+			isCleanedSince := slices.ContainsFunc(history.cleanings, func(a simAct) bool { return !a.ended.Before(lastActive) })
+			c.judgeClaim(n, "cleaned", isCleanedSince, "%v, last active at %s, after %+v", key, lastActive, history)
 		}
 	}
 }
