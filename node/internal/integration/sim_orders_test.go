@@ -375,7 +375,7 @@ func TestAnOfflineCountyIsNamedWithTheEndThatItHolds(t *testing.T) {
 		city.wantOutput("enforce extend", "45.51.0.10 --duration 9d", "node n1 not confirmed it holds until")
 		const remains = "440106 45.51.0.20 has not reported the end yet (n1)"
 		city.wantOutput("enforce lift", "45.51.0.20", remains)
-		city.s.pass(10 * time.Minute)
+		city.s.pass(11 * time.Minute)
 		city.wantOutput("enforce list", "", remains, "45.51.0.10 on its way", "it held until")
 
 		county.on()
