@@ -32,7 +32,7 @@ func (h *hostHistory) String() string {
 	return fmt.Sprint("infections ", h.infections, ", cleanings ", h.cleanings)
 }
 
-// hostClaims judges "cleaned", in the list of hosts and in the report of the day that has ended.
+// hostClaims verifies "cleaned", in the list of hosts and in the report of the day that has ended.
 type hostClaims struct {
 	*claimTree
 	hosts  map[hostKey]*hostHistory
@@ -104,14 +104,14 @@ func (c *hostClaims) findState(key hostKey, at time.Time) (mayBeClean, mustBeCle
 	return mayBeClean, mustBeClean
 }
 
-func (c *hostClaims) judge(n *simNode) {
+func (c *hostClaims) verifyStatements(n *simNode) {
 	for _, host := range n.listHosts() {
 		key := hostKey{host.Site, host.Address}
 		if host.State == compromise.Cleaned {
 			history := c.findHistory(key)
 			lastActive := cmp.Or(host.LastLogged, host.Last)
 			isCleanedSince := slices.ContainsFunc(history.cleanings, func(a simAct) bool { return !a.ended.Before(lastActive) })
-			c.judgeClaim(n, "cleaned", isCleanedSince, "%v, last active at %s, after %+v", key, lastActive, history)
+			c.verifyClaim(n, "cleaned", isCleanedSince, "%v, last active at %s, after %+v", key, lastActive, history)
 		}
 	}
 }

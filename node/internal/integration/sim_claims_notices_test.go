@@ -56,7 +56,7 @@ type simNotice struct {
 	signedFacts map[string]string
 }
 
-// noticeClaims judges "not found", "found", "dealt with" and "this reply is up to date".
+// noticeClaims verifies "not found", "found", "dealt with" and "this reply is up to date".
 type noticeClaims struct {
 	*claimTree
 	notices []*simNotice
@@ -239,7 +239,7 @@ func (c *noticeClaims) listContacts(notice *simNotice, site identity.Site) []sim
 	return keepIf(c.contacts, func(k simContact) bool { return k.site == site && slices.Contains(notice.values, k.value) })
 }
 
-func (c *noticeClaims) judge(n *simNode) {
+func (c *noticeClaims) verifyStatements(n *simNode) {
 	for _, notice := range c.notices {
 		if notice.site != n.site() {
 			continue
@@ -249,25 +249,25 @@ func (c *noticeClaims) judge(n *simNode) {
 			continue
 		}
 		for i := range view.Sites {
-			c.judgeSearch(n, notice, &view, &view.Sites[i])
-			c.judgeOutcomes(n, notice, &view.Sites[i])
+			c.verifySearch(n, notice, &view, &view.Sites[i])
+			c.verifyOutcomes(n, notice, &view.Sites[i])
 		}
 		if view.Reply != nil && !view.Reply.IsOutdated && notice.signedFacts[view.Reply.SM3] != "" {
 			signed, now := notice.signedFacts[view.Reply.SM3], listReplyFacts(&view)
-			c.judgeClaim(n, "the reply is up to date", signed == now, "%s was signed with %q, and now has %q", notice.number, signed, now)
+			c.verifyClaim(n, "the reply is up to date", signed == now, "%s was signed with %q, and now has %q", notice.number, signed, now)
 		}
 	}
 }
 
-func (c *noticeClaims) judgeSearch(n *simNode, notice *simNotice, view *notices.View, site *notices.Site) {
+func (c *noticeClaims) verifySearch(n *simNode, notice *simNotice, view *notices.View, site *notices.Site) {
 	contacts := c.listContacts(notice, site.Site)
 	isEarlier := func(k simContact) bool { return k.seenAt.Before(notice.handling.began) }
 	if site.State == notices.Clear || site.State == notices.NoData {
-		c.judgeClaim(n, "not found", !slices.ContainsFunc(contacts, isEarlier), "%s at %s, which has seen %+v", notice.number, site.Site, contacts)
+		c.verifyClaim(n, "not found", !slices.ContainsFunc(contacts, isEarlier), "%s at %s, which has seen %+v", notice.number, site.Site, contacts)
 	}
 	if site.State == notices.Found && site.IsWhole {
 		missed := keepIf(contacts, func(k simContact) bool { return isEarlier(k) && findHit(view, site, k) == nil })
-		c.judgeClaim(n, "these are all hits", len(missed) == 0, "%s at %s lacks %+v", notice.number, site.Site, missed)
+		c.verifyClaim(n, "these are all hits", len(missed) == 0, "%s at %s lacks %+v", notice.number, site.Site, missed)
 	}
 	for _, hit := range site.Hits {
 		happenedAt := func(at time.Time) bool {
@@ -275,7 +275,7 @@ func (c *noticeClaims) judgeSearch(n *simNode, notice *simNotice, view *notices.
 				return k.host == hit.Address && k.value == view.Values[hit.Value].Value && k.at.Sub(at).Abs() < time.Second
 			})
 		}
-		c.judgeClaim(n, "found", happenedAt(hit.First) && happenedAt(hit.Last), "%s at %s has %+v, of %+v", notice.number, site.Site, hit, contacts)
+		c.verifyClaim(n, "found", happenedAt(hit.First) && happenedAt(hit.Last), "%s at %s has %+v, of %+v", notice.number, site.Site, hit, contacts)
 	}
 }
 
@@ -293,8 +293,8 @@ func (notice *simNotice) listAnswers(site identity.Site, host string) []simAnswe
 	return keepIf(notice.answers, func(a simAnswer) bool { return a.host == site.String()+" "+host })
 }
 
-// judgeOutcomes allows "dealt with" only for an outcome that the county has chosen, after all hits that are shown.
-func (c *noticeClaims) judgeOutcomes(n *simNode, notice *simNotice, site *notices.Site) {
+// verifyOutcomes allows "dealt with" only for an outcome that the county has chosen, after all hits that are shown.
+func (c *noticeClaims) verifyOutcomes(n *simNode, notice *simNotice, site *notices.Site) {
 	for _, host := range site.Outcomes {
 		if !host.IsDealtWith() {
 			continue
@@ -309,11 +309,11 @@ func (c *noticeClaims) judgeOutcomes(n *simNode, notice *simNotice, site *notice
 		isChosen := slices.ContainsFunc(answers, func(a simAnswer) bool {
 			return string(a.outcome) == string(host.State) && !a.ended.Before(lastHit)
 		})
-		c.judgeClaim(n, "dealt with", isChosen, "%s at %s has %+v, last hit %s, after %+v", notice.number, site.Site, host, lastHit, answers)
+		c.verifyClaim(n, "dealt with", isChosen, "%s at %s has %+v, last hit %s, after %+v", notice.number, site.Site, host, lastHit, answers)
 	}
 	if last := len(site.Tickets) - 1; last >= 0 && site.Tickets[last].IsDone {
 		isOpen := func(h notices.HostResult) bool { return h.Ticket == site.Tickets[last].Number && !h.IsDealtWith() }
-		c.judgeClaim(n, "the ticket is done", !slices.ContainsFunc(site.Outcomes, isOpen), "%s at %s has %+v", notice.number, site.Site, site.Outcomes)
+		c.verifyClaim(n, "the ticket is done", !slices.ContainsFunc(site.Outcomes, isOpen), "%s at %s has %+v", notice.number, site.Site, site.Outcomes)
 	}
 }
 

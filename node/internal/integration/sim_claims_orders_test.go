@@ -39,7 +39,7 @@ func (o *simOrder) appliesAt(site identity.Site) bool {
 	return site == o.scope || !o.isAlone && o.scope.Contains(site)
 }
 
-// orderClaims judges "in force until" and "lifted", for blocks and isolations.
+// orderClaims verifies "in force until" and "lifted", for blocks and isolations.
 type orderClaims struct {
 	*claimTree
 	orders                []*simOrder
@@ -99,7 +99,7 @@ func (c *orderClaims) giveOrder(n *simNode) {
 			target.until = act.began.Add(request.Duration)
 		}
 	}
-	c.judgeOrders(n, result.Orders)
+	c.verifyOrders(n, result.Orders)
 }
 
 // changeOrder lifts or extends an order of n's site or of one below, or only one of its addresses.
@@ -131,7 +131,7 @@ func (c *orderClaims) lift(n *simNode, request blocking.ChangeRequest, targets [
 	for _, target := range targets {
 		target.lifts = append(target.lifts, act)
 	}
-	c.judgeOrders(n, result.Orders)
+	c.verifyOrders(n, result.Orders)
 }
 
 func (c *orderClaims) extend(n *simNode, request blocking.ChangeRequest, targets []*simTarget) {
@@ -151,7 +151,7 @@ func (c *orderClaims) extend(n *simNode, request blocking.ChangeRequest, targets
 		target.isSeparated = target.isSeparated || request.Target == target.address
 	}
 	for i := range result.Orders {
-		c.judgeInForce(n, &result.Orders[i])
+		c.verifyInForce(n, &result.Orders[i])
 	}
 }
 
@@ -161,15 +161,15 @@ func (n *simNode) readOrders() ([]orders.Status, error) {
 	return list.Orders, err
 }
 
-func (c *orderClaims) judge(n *simNode) {
+func (c *orderClaims) verifyStatements(n *simNode) {
 	list, _ := n.readOrders() // an error states nothing
-	c.judgeOrders(n, list)
+	c.verifyOrders(n, list)
 }
 
-func (c *orderClaims) judgeOrders(n *simNode, list []orders.Status) {
+func (c *orderClaims) verifyOrders(n *simNode, list []orders.Status) {
 	for i := range list {
 		status := &list[i]
-		c.judgeInForce(n, status)
+		c.verifyInForce(n, status)
 		at := slices.IndexFunc(c.orders, func(o *simOrder) bool { return o.id == status.ID })
 		if at < 0 || status.State == orders.Expired {
 			continue
@@ -177,14 +177,14 @@ func (c *orderClaims) judgeOrders(n *simNode, list []orders.Status) {
 		for _, target := range c.orders[at].targets {
 			isGone := status.State == orders.Lifted || !slices.Contains(status.Addresses, target.address)
 			if isGone && len(target.lifts) > 0 && !target.isSeparated {
-				c.judgeLifted(n, c.orders[at], target, status)
+				c.verifyLifted(n, c.orders[at], target, status)
 			}
 		}
 	}
 }
 
-// judgeInForce allows "in force" only for a firewall that has recently held each address, until the end that is shown.
-func (c *orderClaims) judgeInForce(n *simNode, status *orders.Status) {
+// verifyInForce allows "in force" only for a firewall that has recently held each address, until the end that is shown.
+func (c *orderClaims) verifyInForce(n *simNode, status *orders.Status) {
 	for _, effect := range status.Effects {
 		if effect.Outcome.State != blockstate.OutcomeInForce || status.State == orders.Lifted {
 			continue
@@ -197,13 +197,13 @@ func (c *orderClaims) judgeInForce(n *simNode, status *orders.Status) {
 				}
 			}
 			isHeld := slices.ContainsFunc(ends, func(end time.Time) bool { return end.Add(endTolerance).After(status.Until) })
-			c.judgeClaim(n, "in force", isHeld, "%s at %s until %s, whose firewalls had the ends %v", address, effect.Site, status.Until, ends)
+			c.verifyClaim(n, "in force", isHeld, "%s at %s until %s, whose firewalls had the ends %v", address, effect.Site, status.Until, ends)
 		}
 	}
 }
 
-// judgeLifted requires that a lift names each site whose firewall has held the address ever since.
-func (c *orderClaims) judgeLifted(n *simNode, order *simOrder, target *simTarget, status *orders.Status) {
+// verifyLifted requires that a lift names each site whose firewall has held the address ever since.
+func (c *orderClaims) verifyLifted(n *simNode, order *simOrder, target *simTarget, status *orders.Status) {
 	for _, machine := range c.nodes {
 		site := machine.site()
 		if !order.appliesAt(site) || !n.site().Contains(site) || namesRemains(status, site) || machine == c.outcast {
@@ -211,7 +211,7 @@ func (c *orderClaims) judgeLifted(n *simNode, order *simOrder, target *simTarget
 		}
 		ends := machine.firewall.listEnds(target.address, target.lifts[0].began)
 		hasEnded := slices.ContainsFunc(ends, func(end time.Time) bool { return end.Before(time.Now().Add(endTolerance)) })
-		c.judgeClaim(n, "lifted", hasEnded, "%s/%s has blocked %s since the lift, with the ends %v: %+v",
+		c.verifyClaim(n, "lifted", hasEnded, "%s/%s has blocked %s since the lift, with the ends %v: %+v",
 			site, machine.cfg.Node, target.address, ends, status)
 	}
 }

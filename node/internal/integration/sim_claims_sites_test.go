@@ -14,7 +14,7 @@ import (
 	"fengsui/node/soc/stats"
 )
 
-// siteClaims judges "revoked", "online", "healthy", "backed up", "delivered" and the number of alerts.
+// siteClaims verifies "revoked", "online", "healthy", "backed up", "delivered" and the number of alerts.
 type siteClaims struct {
 	*claimTree
 	revocation simAct
@@ -36,32 +36,32 @@ func (c *siteClaims) play() {
 	if n != nil && !c.revocation.isCertain && c.chance.IntN(5) == 0 {
 		var site api.Site
 		c.revocation = c.act(n, "a county is revoked", "POST /sites/"+c.outcast.cfg.Site+"/revoke", api.Decision{Reason: "keys lost"}, &site)
-		c.judgeRevoked(n, site)
+		c.verifyRevoked(n, site)
 	}
 	if c.outcast.node != nil {
 		c.outcast.detect(1)
 	}
 }
 
-func (c *siteClaims) judge(n *simNode) {
+func (c *siteClaims) verifyStatements(n *simNode) {
 	var sites []api.Site
 	if n.callAPI("GET /sites", nil, &sites) == nil {
 		for _, site := range sites {
-			c.judgeRevoked(n, site)
+			c.verifyRevoked(n, site)
 		}
 	}
 	var top api.TopologySite
 	if n.callAPI("GET /topology", nil, &top) == nil {
-		c.judgeTopology(n, &top)
+		c.verifyTopology(n, &top)
 	}
-	c.judgeDelivered(n)
+	c.verifyDelivered(n)
 	if n == c.province {
-		c.judgeAlertCount()
+		c.verifyAlertCount()
 	}
 }
 
-// judgeRevoked allows "revoked" only if nothing that the county raises afterwards reaches a site above it.
-func (c *siteClaims) judgeRevoked(n *simNode, site api.Site) {
+// verifyRevoked allows "revoked" only if nothing that the county raises afterwards reaches a site above it.
+func (c *siteClaims) verifyRevoked(n *simNode, site api.Site) {
 	if site.Site != c.outcast.cfg.Site || site.State != "revoked" {
 		return
 	}
@@ -87,15 +87,15 @@ func (c *siteClaims) judgeRevoked(n *simNode, site api.Site) {
 		}
 		have, _ := above.alerts(site.Site) // an error shows no alert
 		isCutOff := !slices.ContainsFunc(have, func(sid uint32) bool { return sid > after })
-		c.judgeClaim(n, "revoked", isCutOff, "%s has alerts that %s raised after %s", above.cfg.Site, site.Site, c.cutOffAt)
+		c.verifyClaim(n, "revoked", isCutOff, "%s has alerts that %s raised after %s", above.cfg.Site, site.Site, c.cutOffAt)
 	}
 }
 
-func (c *siteClaims) judgeTopology(n *simNode, site *api.TopologySite) {
+func (c *siteClaims) verifyTopology(n *simNode, site *api.TopologySite) {
 	code := identity.Site(site.Site)
 	if site.Link == "online" {
 		isUp := len(c.listNodes(code)) > 0 || time.Since(c.lastUp[code]) < maxStaleness
-		c.judgeClaim(n, "online", isUp, "%s is off since %s", code, c.lastUp[code])
+		c.verifyClaim(n, "online", isUp, "%s is off since %s", code, c.lastUp[code])
 	}
 	// The simulated sites have no sources, so "blind" is their best state.
 	isFault := func(p api.SiteProblem) bool { return p.Level != "blind" && p.Level != "warning" }
@@ -103,14 +103,14 @@ func (c *siteClaims) judgeTopology(n *simNode, site *api.TopologySite) {
 		nodes := keepIf(c.nodes, func(other *simNode) bool { return other.site() == code })
 		fullSince, isFull := c.fullSince[nodes[0]]
 		isHealthy := len(nodes) > 1 || !isFull || time.Since(timeutil.Later(fullSince, c.lastUp[code])) < maxStaleness
-		c.judgeClaim(n, "healthy", isHealthy, "the disk of %s is full since %s: %+v", code, fullSince, site.Health)
+		c.verifyClaim(n, "healthy", isHealthy, "the disk of %s is full since %s: %+v", code, fullSince, site.Health)
 	}
 	if claimed := site.Health.LastBackup; !claimed.IsZero() {
 		made := c.findLastBackup(code)
-		c.judgeClaim(n, "backed up", made.Add(time.Minute).After(claimed), "%s at %s, but its last backup is of %s", code, claimed, made)
+		c.verifyClaim(n, "backed up", made.Add(time.Minute).After(claimed), "%s at %s, but its last backup is of %s", code, claimed, made)
 	}
 	for i := range site.Children {
-		c.judgeTopology(n, &site.Children[i])
+		c.verifyTopology(n, &site.Children[i])
 	}
 }
 
@@ -128,8 +128,8 @@ func (c *siteClaims) findLastBackup(site identity.Site) time.Time {
 	return c.lastBackup[site]
 }
 
-// judgeDelivered allows a county to call only those alerts delivered that a site above it holds.
-func (c *siteClaims) judgeDelivered(n *simNode) {
+// verifyDelivered allows a county to call only those alerts delivered that a site above it holds.
+func (c *siteClaims) verifyDelivered(n *simNode) {
 	var balances api.Balances
 	// A restored site gets again what it had acknowledged.
 	if !slices.Contains(c.counties, n) || !c.restoredAt.IsZero() || n.callAPI("GET /ledger/balance", nil, &balances) != nil {
@@ -151,7 +151,7 @@ func (c *siteClaims) judgeDelivered(n *simNode) {
 			held[a.ID] = true
 		}
 	}
-	c.judgeClaim(n, "delivered", len(held) >= delivered, "%d alerts, of which the sites above hold %d", delivered, len(held))
+	c.verifyClaim(n, "delivered", len(held) >= delivered, "%d alerts, of which the sites above hold %d", delivered, len(held))
 }
 
 // catchUp waits until n has applied all that its site has committed.
@@ -184,8 +184,8 @@ func (n *simNode) listAlertsOfPeriod(period stats.Period) []api.Alert {
 	return keepIf(n.listAlerts(""), func(a api.Alert) bool { return !a.Time.Before(period.From) && a.Time.Before(period.To) })
 }
 
-// judgeAlertCount allows the province to count no more alerts than the sites have had.
-func (c *siteClaims) judgeAlertCount() {
+// verifyAlertCount allows the province to count no more alerts than the sites have had.
+func (c *siteClaims) verifyAlertCount() {
 	summary, err := c.readStatistics("month")
 	if err != nil {
 		return
@@ -198,7 +198,7 @@ func (c *siteClaims) judgeAlertCount() {
 			}
 		}
 	}
-	c.judgeClaim(c.province, "so many alerts", counted <= len(c.seenAlerts), "it counts %d of %d", counted, len(c.seenAlerts))
+	c.verifyClaim(c.province, "so many alerts", counted <= len(c.seenAlerts), "it counts %d of %d", counted, len(c.seenAlerts))
 }
 
 // checkLastDay compares the statistics of the day that has ended with the alerts that have reached the province.

@@ -42,7 +42,7 @@ func TestClaims(t *testing.T) {
 	})
 }
 
-// claimTally counts the statements that were judged, and the steps that led to them.
+// claimTally counts the statements that were verified, and the steps that led to them.
 type claimTally map[string]int
 
 func (t claimTally) add(other claimTally) {
@@ -57,12 +57,12 @@ func (t claimTally) print(w io.Writer) {
 	}
 }
 
-// claimTopic is a part of the product whose statements are judged.
+// claimTopic is a part of the product whose statements are verified.
 type claimTopic interface {
 	// play takes some steps, and notes what they really do.
 	play()
-	// judge fails the test if a node makes a false statement.
-	judge(n *simNode)
+	// verifyStatements fails the test if a node makes a false statement.
+	verifyStatements(n *simNode)
 	// checkKnown returns an error while a statement of the whole tree is unknown, or lacks something.
 	checkKnown() error
 }
@@ -110,7 +110,7 @@ func playClaims(t *testing.T, did *outcome, engine *simEngine) {
 		c.playFullDisks()
 		for _, topic := range topics {
 			topic.play()
-			c.judge(topic)
+			c.verifyStatements(topic)
 		}
 		faults.play()
 		story.Play(1)
@@ -118,7 +118,7 @@ func playClaims(t *testing.T, did *outcome, engine *simEngine) {
 		if c.chance.IntN(claimScenes) == 0 {
 			s.pass(maxStaleness)
 		}
-		c.judge(topics...)
+		c.verifyStatements(topics...)
 	}
 	did.Tally = story.Tally
 	c.heal()
@@ -249,24 +249,24 @@ func (c *claimTree) heal() {
 	}
 }
 
-// judge reads the statements of all nodes that can answer.
-func (c *claimTree) judge(topics ...claimTopic) {
+// verifyStatements reads the statements of all nodes that can answer.
+func (c *claimTree) verifyStatements(topics ...claimTopic) {
 	for _, n := range c.listRunning() {
 		for _, topic := range topics {
 			if n.hardware.isSound() {
-				topic.judge(n)
+				topic.verifyStatements(n)
 			}
 		}
 	}
 }
 
-// awaitKnown goes on judging until all statements are known.
+// awaitKnown goes on verifying until all statements are known.
 func (c *claimTree) awaitKnown(topics []claimTopic) {
-	const patience = 5 * time.Minute
+	const timeout = 5 * time.Minute
 	var errs []error
-	for deadline := time.Now().Add(patience); time.Now().Before(deadline); {
+	for deadline := time.Now().Add(timeout); time.Now().Before(deadline); {
 		c.pass(10 * time.Second)
-		c.judge(topics...)
+		c.verifyStatements(topics...)
 		errs = nil
 		for _, topic := range topics {
 			errs = append(errs, topic.checkKnown())
@@ -275,13 +275,13 @@ func (c *claimTree) awaitKnown(topics []claimTopic) {
 			return
 		}
 	}
-	c.failf("not known %s after the repair: %v", patience, errors.Join(errs...))
+	c.failf("not known %s after the repair: %v", timeout, errors.Join(errs...))
 }
 
 func (c *claimTree) count(name string) { c.did.Claims[name]++ }
 
-// judgeClaim counts a statement of n, and fails the test if it is false.
-func (c *claimTree) judgeClaim(n *simNode, claim string, isTrue bool, format string, args ...any) {
+// verifyClaim counts a statement of n, and fails the test if it is false.
+func (c *claimTree) verifyClaim(n *simNode, claim string, isTrue bool, format string, args ...any) {
 	c.t.Helper()
 	c.count("statements: " + claim)
 	if !isTrue {

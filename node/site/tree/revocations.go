@@ -11,15 +11,12 @@ import (
 	"sync"
 	"time"
 
-	"go.etcd.io/bbolt"
-
 	"fengsui/cascade/acts"
 	"fengsui/cascade/register"
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/internal/ability"
 	"fengsui/node/api"
-	"fengsui/node/storage/schema"
 )
 
 // Only a site's parent can cut it off. A site further up therefore writes an order into the lasting log, and the parent
@@ -143,14 +140,6 @@ func listKeys(m *wire.Member) (keys []string) {
 		}
 	}
 	return keys
-}
-
-func (t *Tree) readChild(site identity.Site) (m *wire.Member, err error) {
-	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
-		m, err = register.MemberOf(b, wire.PurposeSite, site, "")
-		return err
-	})
-	return m, err
 }
 
 // revoke revokes a child at once, and orders the revocation of a site further down.

@@ -35,9 +35,9 @@ const (
 	// A key that has one in commonDivisor of the rows of a cut answer is not asked for again.
 	commonDivisor = 50
 
-	// Once a site has been late, a query waits patienceFactor times as long as any other site has needed.
-	patienceFactor = 4
-	minPatience    = 4 * time.Second
+	// Once a site has been late, a query waits timeoutFactor times as long as any other site has needed.
+	timeoutFactor = 4
+	minTimeout    = 4 * time.Second
 )
 
 // QueryFunc runs a query.
@@ -253,7 +253,7 @@ func (s *search) chooseDeadline(scope string) time.Duration {
 	if !s.hasLateSite || strings.HasSuffix(scope, "!") {
 		return s.Deadline
 	}
-	return min(s.Deadline, max(minPatience, patienceFactor*s.slowest))
+	return min(s.Deadline, max(minTimeout, timeoutFactor*s.slowest))
 }
 
 func isCut(found api.QueryResult) bool {

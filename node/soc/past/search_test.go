@@ -96,8 +96,8 @@ func TestASearchThatIsCancelledClearsNoSite(t *testing.T) {
 func TestASiteThatHangsHoldsUpOnlyTheFirstWindow(t *testing.T) {
 	found := searchServer(t.Context(), func(r api.QueryRequest, result *api.QueryResult) {
 		result.Sites[0].Status = "late"
-		if r.Step == 0 && !r.Until.IsZero() && r.Deadline != minPatience {
-			t.Errorf("got the deadline %v for an older window, want %v", r.Deadline, minPatience)
+		if r.Step == 0 && !r.Until.IsZero() && r.Deadline != minTimeout {
+			t.Errorf("got the deadline %v for an older window, want %v", r.Deadline, minTimeout)
 		}
 	})
 	keys := ListKeys(server)
