@@ -300,8 +300,12 @@ func (p *partialResult) isUnreachable(child identity.Site) bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, s := range p.sites {
+		// A query for a site further down need not concern the child, but any answer has come through it.
+		if s.GetCompleteness() != wire.Offline {
+			return false
+		}
 		if s.GetSite() == string(child) {
-			return s.GetCompleteness() == wire.Offline
+			return true
 		}
 	}
 	// p does not list the child. p.missingCompleteness is the status of the sites that it does not list.

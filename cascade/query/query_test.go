@@ -472,3 +472,36 @@ func TestAnswersAreCutFairly(t *testing.T) {
 		}
 	}
 }
+
+func TestAGrandchildWithoutRowsAnswersThroughAnotherNode(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		tr := newTree(t)
+		holder := cascadetest.NewLink(func(ctx context.Context, c net.Conn) error {
+			return tr.hubs[province].Serve(ctx, c, identity.Peer{Site: province, Node: "n2", Role: identity.RoleNode})
+		})
+		defer holder.Close()
+		other, err := NewHub(HubConfig{
+			Site: province, Searcher: tr.archives[province], Logger: slog.New(slog.DiscardHandler),
+			Known:  func() ([]Place, error) { return []Place{{city, city}, {county, city}}, nil },
+			Locate: func(identity.Site) []string { return []string{"n1", "n3"} },
+			Forward: func(ctx context.Context, node string) (net.Conn, error) {
+				if node == "n3" {
+					return nil, net.ErrClosed
+				}
+				return holder.Open(ctx)
+			},
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		q := question(county, false)
+		tr.archives[county].rows = nil
+		a, err := other.Ask(t.Context(), q)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, want := told(a), "0 rows of 0; 440106 answered"; got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
+	})
+}
