@@ -288,6 +288,13 @@ func (s *Server) reapDeadLinks(ctx context.Context) error {
 	return nil
 }
 
+// HasSession reports whether this node serves a heartbeat session of a child.
+func (s *Server) HasSession(child identity.Site) bool {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return len(s.sessions[child]) > 0
+}
+
 // isLinkDead reports whether the session that holds l no longer exists. Only the leader decides this for another node's
 // session, by whether that node is alive.
 func (s *Server) isLinkDead(m *wire.Member, l *wire.Link) bool {

@@ -166,10 +166,26 @@ func (t *Tree) Subtree() (summary *wire.Summary, err error) {
 		return err
 	})
 	if err == nil {
+		t.markEndedLinks(summary, thirdParty)
 		t.addHealth(summary)
 		t.folders.markChildLinks(summary)
 	}
 	return summary, err
+}
+
+// markEndedLinks corrects the links that the ledger still has as online, as after a restore or while the disk is full.
+// Only a site's sole node knows all sessions.
+func (t *Tree) markEndedLinks(summary *wire.Summary, thirdParty []*wire.SiteState) {
+	if len(t.Cluster.Servers()) > 1 {
+		return
+	}
+	for _, s := range summary.Sites[1:] {
+		isChild := s.Parent == summary.Site && !slices.Contains(thirdParty, s)
+		if isChild && s.Online && !t.Register.HasSession(identity.Site(s.Site)) {
+			s.Online = false
+			s.Since = time.Now().UnixNano()
+		}
+	}
 }
 
 // Departed returns a function that reports whether a site or node has left the tree, as far as this site knows.
@@ -400,4 +416,12 @@ func (t *Tree) readDeliveryProgress() (progress map[string]sitehealth.JournalPro
 		return err
 	})
 	return progress, err
+}
+
+func (t *Tree) readChild(site identity.Site) (m *wire.Member, err error) {
+	err = t.Table(schema.TableRegister).View(func(b *bbolt.Bucket) error {
+		m, err = register.MemberOf(b, wire.PurposeSite, site, "")
+		return err
+	})
+	return m, err
 }
