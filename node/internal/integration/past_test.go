@@ -69,22 +69,28 @@ func listPastValues() []pastValue {
 	file := func(kind, digest string) []string { return []string{"file.hash." + kind, digest} }
 	return []pastValue{
 		{
-			"恶意IP", "203.0.113.7", to("203.0.113.7", "443"), to("203.0.113.70", "443"), append(lookUp("a.example"), "dns.resolved_ip", "203.0.113.7"),
+			"恶意IP", "203.0.113.7", to("203.0.113.7", "443"), to("203.0.113.70", "443"),
+			append(lookUp("a.example"), "dns.resolved_ip", "203.0.113.7"),
 		},
 		{"恶意IP", "2001:db8::7", to("2001:db8::7", "443"), to("2001:db8::70", "443"), nil},
 		{"恶意IP", "198.51.100.16/28", to("198.51.100.20", "443"), to("198.51.100.32", "443"), nil},
 		{"恶意IP", "203.0.113.8:8443", to("203.0.113.8", "8443"), to("203.0.113.9", "8443"), to("203.0.113.8", "22")},
 		{"恶意域名", "bad.example", lookUp("WWW.Bad.example"), lookUp("bad.example.cn"), nil},
 		{
-			"恶意域名", "pool.example:3333", []string{"destination.domain", "pool.example", "destination.port", "3333"},
-			[]string{"destination.domain", "spool.example", "destination.port", "3333"}, lookUp("pool.example"),
+			"恶意域名", "pool.example:3333",
+			[]string{"destination.domain", "pool.example", "destination.port", "3333"},
+			[]string{"destination.domain", "spool.example", "destination.port", "3333"},
+			lookUp("pool.example"),
 		},
 		{
-			"恶意链接", "http://drop.example/a.exe", []string{"url.domain", "Drop.example", "url.path", "/a.exe"},
-			[]string{"url.domain", "drop.example", "url.path", "/b.exe"}, nil,
+			"恶意链接", "http://drop.example/a.exe",
+			[]string{"url.domain", "Drop.example", "url.path", "/a.exe"},
+			[]string{"url.domain", "drop.example", "url.path", "/b.exe"},
+			nil,
 		},
 		{
-			"恶意链接", "http://gate.example/g.php?id=1", []string{"url.domain", "gate.example", "url.original", "/g.php?id=1"},
+			"恶意链接", "http://gate.example/g.php?id=1",
+			[]string{"url.domain", "gate.example", "url.original", "/g.php?id=1"},
 			[]string{"url.domain", "gate.example", "url.original", "/old/g.php?id=1"},
 			[]string{"url.domain", "gate.example", "url.original", "/g.php?id=2"},
 		},

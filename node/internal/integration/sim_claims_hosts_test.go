@@ -83,7 +83,8 @@ func (c *hostClaims) cleanHost(n *simNode) {
 	host := hosts[c.chance.IntN(len(hosts))]
 	route := "POST " + strings.TrimPrefix(api.FillRoute(compromisemod.Decide.Path, string(host.ID)), api.Prefix)
 	history := c.findHistory(hostKey{host.Site, host.Address})
-	history.cleanings = append(history.cleanings, c.act(n, "a host is cleaned", route, compromise.HostDecisionRequest{Verb: compromise.Clean}, nil))
+	cleaning := c.act(n, "a host is cleaned", route, compromise.HostDecisionRequest{Verb: compromise.Clean}, nil)
+	history.cleanings = append(history.cleanings, cleaning)
 }
 
 // findState returns whether a host may have been clean at a time, and whether it must have been.

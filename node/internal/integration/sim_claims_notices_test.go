@@ -158,6 +158,11 @@ func (c *noticeClaims) handleNotice() {
 	}
 	notice.number = view.Number
 	request := notices.ActRequest{Values: notice.values, BlockDuration: 24 * time.Hour, ShouldWatch: c.chance.IntN(2) == 0}
+	// The same text is the same notice.
+	if slices.ContainsFunc(c.notices, func(known *simNotice) bool { return known.number == view.Number }) {
+		c.act(n, "a notice is handled again", "POST /received-notices/"+view.Number+"/act", request, nil)
+		return
+	}
 	notice.handling = c.act(n, "a notice is handled", "POST /received-notices/"+notice.number+"/act", request, nil)
 	c.notices = append(c.notices, notice)
 }
@@ -183,7 +188,7 @@ func (c *noticeClaims) answerTicket(notice *simNotice) {
 		}
 		return true
 	}))
-	outcomes := []cases.HostOutcome{cases.HostCleaned, cases.HostCleaned, cases.HostIsolated, cases.HostHarmless, cases.HostNotFound, cases.HostOpen}
+	outcomes := []cases.HostOutcome{cases.HostCleaned, cases.HostIsolated, cases.HostHarmless, cases.HostNotFound, cases.HostOpen}
 	for _, ticket := range tickets {
 		// The text says the opposite of some outcomes, and must decide nothing.
 		entry := cases.Entry{What: "申请复测", Text: "已处置，全部清除", Hosts: map[string]string{}}
@@ -263,7 +268,8 @@ func (c *noticeClaims) verifySearch(n *simNode, notice *simNotice, view *notices
 	contacts := c.listContacts(notice, site.Site)
 	isEarlier := func(k simContact) bool { return k.seenAt.Before(notice.handling.began) }
 	if site.State == notices.Clear || site.State == notices.NoData {
-		c.verifyClaim(n, "not found", !slices.ContainsFunc(contacts, isEarlier), "%s at %s, which has seen %+v", notice.number, site.Site, contacts)
+		c.verifyClaim(n, "not found", !slices.ContainsFunc(contacts, isEarlier),
+			"%s at %s, which has seen %+v", notice.number, site.Site, contacts)
 	}
 	if site.State == notices.Found && site.IsWhole {
 		missed := keepIf(contacts, func(k simContact) bool { return isEarlier(k) && findHit(view, site, k) == nil })
@@ -275,7 +281,8 @@ func (c *noticeClaims) verifySearch(n *simNode, notice *simNotice, view *notices
 				return k.host == hit.Address && k.value == view.Values[hit.Value].Value && k.at.Sub(at).Abs() < time.Second
 			})
 		}
-		c.verifyClaim(n, "found", happenedAt(hit.First) && happenedAt(hit.Last), "%s at %s has %+v, of %+v", notice.number, site.Site, hit, contacts)
+		c.verifyClaim(n, "found", happenedAt(hit.First) && happenedAt(hit.Last),
+			"%s at %s has %+v, of %+v", notice.number, site.Site, hit, contacts)
 	}
 }
 
@@ -313,7 +320,8 @@ func (c *noticeClaims) verifyOutcomes(n *simNode, notice *simNotice, site *notic
 	}
 	if last := len(site.Tickets) - 1; last >= 0 && site.Tickets[last].IsDone {
 		isOpen := func(h notices.HostResult) bool { return h.Ticket == site.Tickets[last].Number && !h.IsDealtWith() }
-		c.verifyClaim(n, "the ticket is done", !slices.ContainsFunc(site.Outcomes, isOpen), "%s at %s has %+v", notice.number, site.Site, site.Outcomes)
+		c.verifyClaim(n, "the ticket is done", !slices.ContainsFunc(site.Outcomes, isOpen),
+			"%s at %s has %+v", notice.number, site.Site, site.Outcomes)
 	}
 }
 

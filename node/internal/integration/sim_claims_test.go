@@ -115,7 +115,7 @@ func playClaims(t *testing.T, did *outcome, engine *simEngine) {
 		faults.play()
 		story.Play(1)
 		// Some faults must outlast the reports that were made before them.
-		if c.chance.IntN(claimScenes) == 0 {
+		if c.chance.IntN(4*claimScenes) == 0 {
 			s.pass(maxStaleness)
 		}
 		c.verifyStatements(topics...)

@@ -56,7 +56,7 @@ type ChangeRequest struct {
 	Reason   string            `json:"reason,omitempty" maxLength:"500"`
 
 	Order       string `json:"order,omitempty" maxLength:"64" doc:"only the order with this id, of which target names a part"`
-	HasLeftTree bool `json:"left_tree,omitempty" doc:"to lift what was decided above, while the link to the parent is down"`
+	HasLeftTree bool   `json:"left_tree,omitempty" doc:"to lift what was decided above, while the link to the parent is down"`
 }
 
 // OrderResult holds the orders that a request has given or changed.

@@ -30,8 +30,9 @@ const compressAboveBytes = 32 << 20
 
 func policyIssueCommand() command.Command {
 	return command.Command{
-		Name:    "policy issue",
-		Args:    "KIND NAME FILE… [--site SITE… | --all-sites] [--no-end] [--canary SITE…] [--share PERCENT…] [--column HEADING=FIELD…] [--empty] [--shrink] [--widen] [--skip-refused] [--force] [--yes] [--json]",
+		Name: "policy issue",
+		Args: "KIND NAME FILE… [--site SITE… | --all-sites] [--no-end] [--canary SITE…] [--share PERCENT…] " +
+			"[--column HEADING=FIELD…] [--empty] [--shrink] [--widen] [--skip-refused] [--force] [--yes] [--json]",
 		Summary: "issue a policy, such as a rule set, indicator list or block list, to the sites below",
 		Help: `KIND is ruleset (Suricata rules), sigma (Sigma rules over logs and flows; files, or a folder with all its *.yml), scenario (behaviour over time),
 business (descriptions of systems), model (of generated names), traits (of files), packs (mapping packs for logs), indicators (one per line, such as
