@@ -3,11 +3,11 @@ package notices
 import (
 	"context"
 	"net/netip"
-	"sync"
 	"time"
 
 	"fengsui/analyze/intel/claim"
 	"fengsui/analyze/intel/notice"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/api"
 	"fengsui/node/auth/user/signature"
 	"fengsui/node/feature/vulnmgmt"
@@ -78,7 +78,7 @@ type Config struct {
 type Service struct {
 	cfg Config
 	// ticketMu lets one job at a time open tickets.
-	ticketMu sync.Mutex
+	ticketMu ctxsync.Mutex
 }
 
 // New returns a service, whose jobs the caller must run.

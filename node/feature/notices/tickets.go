@@ -141,7 +141,9 @@ func (h *host) needsTicket(tickets []cases.Row) bool {
 
 // openTickets gives each host with a hit to its site. It goes on after a site that fails.
 func (svc *Service) openTickets(ctx context.Context, r *record) error {
-	svc.ticketMu.Lock()
+	if err := svc.ticketMu.Lock(ctx); err != nil {
+		return err
+	}
 	defer svc.ticketMu.Unlock()
 	all, err := svc.listTickets(ctx, r)
 	if err != nil {

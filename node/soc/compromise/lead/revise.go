@@ -44,7 +44,9 @@ func (s *Store) ReviseSightings(ctx context.Context, isFalse map[SightingKey]boo
 type evaluateFunc func(*Lead) (isWithdrawn, isKnown bool)
 
 func (s *Store) revise(ctx context.Context, evaluate evaluateFunc) ([]Lead, error) {
-	s.sendMu.Lock()
+	if err := s.sendMu.Lock(ctx); err != nil {
+		return nil, err
+	}
 	defer s.sendMu.Unlock()
 	leads, drafts, err := s.draftRevisions(evaluate)
 	if err != nil {

@@ -15,6 +15,7 @@ import (
 	"fengsui/cascade/acts/actlog"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/internal/timeutil"
 	"fengsui/node/infra/limits"
 	"fengsui/node/site/siteranges"
@@ -77,7 +78,7 @@ type entry struct {
 // Store sends and lists leads. It is safe for concurrent use.
 type Store struct {
 	cfg    Config
-	sendMu sync.Mutex // keeps two senders from spending the same quota
+	sendMu ctxsync.Mutex // keeps two senders from spending the same quota
 
 	mu       sync.Mutex
 	position uint64
@@ -101,7 +102,9 @@ func NewStore(cfg Config) *Store {
 // Send tells the site of each lead, which is this site or one below. It skips the leads that any tier has sent already.
 // A lead that is invalid or beyond its source's quota is counted in [Store.ListLimits], and does not stop the others.
 func (s *Store) Send(ctx context.Context, leads ...Lead) error {
-	s.sendMu.Lock()
+	if err := s.sendMu.Lock(ctx); err != nil {
+		return err
+	}
 	defer s.sendMu.Unlock()
 	drafts, err := s.draftNew(s.route(leads))
 	if err != nil {
