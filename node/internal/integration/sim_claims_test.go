@@ -25,6 +25,7 @@ import (
 )
 
 const (
+	claimTrees  = 2 // in an ordinary run
 	claimScenes = 12
 	// maxStaleness is how long a statement may rest on a report that was true when it was made.
 	maxStaleness = blockstate.MaxReportAge + 15*time.Second
@@ -36,7 +37,7 @@ const (
 // full disks and a restore. After each step it reads what the product states through its API, and compares that with
 // what has really happened. A statement may be unknown, but never false, and it must be known once the tree is whole.
 func TestClaims(t *testing.T) {
-	playSeeds(t, func(t *testing.T, did *outcome) {
+	playSeeds(t, claimTrees, func(t *testing.T, did *outcome) {
 		engine := startSimEngine(t)
 		testenv.RunInBubble(t, func(t *testing.T) { playClaims(t, did, engine) })
 	})

@@ -27,13 +27,13 @@ const trees = 5
 // Disks hang and slow down, processes are paused, and links work only one way.
 // All tiers issue, withdraw, order and lift, and one site goes back in time: what was decided stays in force.
 func TestTrees(t *testing.T) {
-	playSeeds(t, func(t *testing.T, did *outcome) {
+	playSeeds(t, trees, func(t *testing.T, did *outcome) {
 		testenv.RunInBubble(t, func(t *testing.T) { playTree(t, did) })
 	})
 }
 
 // playSeeds plays the trees that the environment asks for, and records what happened in each.
-func playSeeds(t *testing.T, play func(*testing.T, *outcome)) {
+func playSeeds(t *testing.T, defaultCount uint64, play func(*testing.T, *outcome)) {
 	if err := gmcrypto.SelfTest(); err != nil { // also makes what the library makes once, outside every bubble
 		t.Fatal(err)
 	}
@@ -41,7 +41,7 @@ func playSeeds(t *testing.T, play func(*testing.T, *outcome)) {
 	count, many := number(t, "FENGSUI_SEEDS")
 	switch {
 	case !one && !many:
-		first, count = 1, trees
+		first, count = 1, defaultCount
 	case !many:
 		count = 1
 	}
