@@ -162,8 +162,13 @@ func TestHoldsTermsAndDrift(t *testing.T) {
 		county := city.child("440106")
 		issueAt := func(n *simNode, kind, body string, terms api.PolicyTerms) {
 			sure(n.node.policy.Issue(ctx, api.PolicyRequest{
-				Kind:   kind,
-				Name:   "base",
+				Kind: kind,
+				Name: "base",
+
+				AllSites: len(terms.Tiers) == 0,
+				NoEnd:    terms.Until.IsZero(),
+				Widen:    true,
+
 				Body:   []byte(body),
 				Terms:  terms,
 				Shrink: true,
