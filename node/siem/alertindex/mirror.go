@@ -181,8 +181,8 @@ func (m *Mirror) awaitAlerts(ctx context.Context) bool {
 }
 
 // findStart returns the position from which to copy, and the position up to which the store may already have alerts. If
-// the store is ahead of the ledger, it was filled from another ledger. In that case copying starts at the beginning, so
-// that every alert is checked.
+// the store is ahead, the ledger is another one or is being rebuilt. In that case copying starts at the beginning, and
+// every alert is checked until the ledger has caught up.
 func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Position, err error) {
 	if err := m.store.Flush(ctx, event.ClassAlert); err != nil {
 		return from, storedUpTo, err
@@ -206,9 +206,7 @@ func (m *Mirror) findStart(ctx context.Context) (from, storedUpTo records.Positi
 	})
 	for i := range from {
 		storeIsAhead := storedUpTo[i] > end[i]
-		if storeIsAhead { // from[i] stays at the beginning of the journal
-			storedUpTo[i] = end[i]
-		} else if storedUpTo[i] > overlapAlerts {
+		if !storeIsAhead && storedUpTo[i] > overlapAlerts {
 			from[i] = storedUpTo[i] - overlapAlerts
 		}
 	}

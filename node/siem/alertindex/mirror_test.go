@@ -150,3 +150,27 @@ func TestANewStoreGetsNoAlertThatItWouldDateToday(t *testing.T) {
 		}
 	})
 }
+
+func TestALedgerThatIsRebuiltAddsNoAlertTwice(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		s := newStore()
+		// The second ledger is still empty when its mirror starts, and then gets the same alerts.
+		for range 2 {
+			l := feedtest.New(t)
+			ctx, cancel := context.WithCancel(t.Context())
+			m := New(l.Feed.Follow("test", nil), s, "440106/n1", slog.New(slog.DiscardHandler))
+			ended := make(chan error, 1)
+			go func() { ended <- m.Run(ctx) }()
+			synctest.Wait()
+			grow(l, 10)
+			isUpToDate := m.IsUpToDate(ctx)
+			cancel()
+			if err := <-ended; err != nil || !isUpToDate {
+				t.Fatalf("Run() = %v and IsUpToDate() = %t, want nil and true", err, isUpToDate)
+			}
+			if got := len(s.rows); got != 30 {
+				t.Fatalf("the store has %d rows, want 30", got)
+			}
+		}
+	})
+}
