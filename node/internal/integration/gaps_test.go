@@ -6,6 +6,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/feature/notices"
@@ -58,4 +59,23 @@ func TestACountyThatHasLostItsStoreIsNeverClear(t *testing.T) {
 	if len(site.Omissions) != 1 || !strings.Contains(notices.DescribeOmission(site.Omissions[0]).ZH, want) {
 		t.Errorf("got the omissions %+v, want %s", site.Omissions, want)
 	}
+}
+
+func TestARestoredSiteNamesTheTimeSinceItsBackup(t *testing.T) {
+	engine := startSimEngine(t)
+	bubble(t, func(s *sim) {
+		s.engine = engine
+		n, key := s.root("440100")
+		s.pass(10 * time.Minute)
+		backup := n.backupNow(key)
+		s.pass(10 * time.Minute)
+		n.backupRestore(backup)
+		s.pass(10 * time.Minute)
+		n.wantOutput("query", "45.4.4.6 --in events --since 5m --count --strict", "answered")
+		n.wantOutput("query", "45.4.4.6 --in events --since 1h --until 25m --count --strict", "answered")
+		if result := n.runCommand("query", "45.4.4.6 --in events --since 1h --count --strict", ""); result.err == nil ||
+			!strings.Contains(result.String(), "partial") {
+			t.Errorf("got %s, want a partial answer for the time since the backup", result)
+		}
+	})
 }

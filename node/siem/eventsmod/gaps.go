@@ -23,9 +23,9 @@ import (
 	"fengsui/node/storage/victorialogs"
 )
 
-// A store lacks events for three kinds of reason. Those that never reached it are in the list of package gaps. Those
+// A store lacks events for four kinds of reason. Those that never reached it are in the list of package gaps. Those
 // that it has lost show in its counts, so that a restore closes the gap. Days that it has deleted before their time
-// show in its record of expiry.
+// show in its record of expiry. The time since a restored backup shows in the record of the restore.
 
 const (
 	day = 24 * time.Hour
@@ -34,6 +34,8 @@ const (
 	// maxDatagramDelay is how long before a datagram the kernel is taken to have dropped those that it reports with it.
 	maxDatagramDelay  = time.Minute
 	shareGapsInterval = 2 * time.Second
+	// maxUnsavedAge is how long before a backup an event or a gap may have arisen without being in it.
+	maxUnsavedAge = time.Minute
 )
 
 // searchedClasses leaves out alerts, which the ledger keeps.
@@ -100,7 +102,7 @@ func (m *Module) describeEventGap(e *event.Event) query.Gap {
 	return query.Gap{Store: storeClasses()[e.Class], From: at, Until: at, Events: 1}
 }
 
-// recordDroppedBatch is told of each batch for which the journal has no room.
+// recordDroppedBatch records each batch for which the journal has no room.
 func (m *Module) recordDroppedBatch(b *event.Batch) {
 	m.dropTally.add(uint64(b.Len()))
 	if m.Store == nil {
@@ -117,7 +119,7 @@ func (m *Module) recordDroppedBatch(b *event.Batch) {
 	m.dropped.Add(query.JoinGaps(dropped, len(dropped))...)
 }
 
-// recordUnseen is told of events that were dropped before anyone looked at them.
+// recordUnseen records events that were dropped before anyone looked at them.
 func (m *Module) recordUnseen(class event.Class, since time.Time, events uint64) {
 	m.dropTally.add(events)
 	if now := time.Now(); m.Store != nil {
@@ -125,7 +127,7 @@ func (m *Module) recordUnseen(class event.Class, since time.Time, events uint64)
 	}
 }
 
-// RecordLostDatagrams is told of logs that the kernel has dropped, because an input did not read them in time.
+// RecordLostDatagrams records logs that the kernel has dropped, because an input did not read them in time.
 func (m *Module) RecordLostDatagrams(n uint64) {
 	m.recordUnseen(event.ClassLog, time.Now().Add(-maxDatagramDelay), n)
 }
@@ -154,7 +156,11 @@ func (m *Module) ListGaps(class event.Class) ([]query.Gap, error) {
 	if c := m.findCounts(class); c != nil && c.doubts.Load() > 0 {
 		return nil, recountError{}
 	}
-	list := append(m.listOwnGaps(class), m.listEarlyDeletion(class)...)
+	forgotten, err := m.listRestoreGaps(class)
+	if err != nil {
+		return nil, err
+	}
+	list := slices.Concat(m.listOwnGaps(class), m.listEarlyDeletion(class), forgotten)
 	// In a shared store this node searches the events of the others too.
 	if m.sharedGaps != nil {
 		err := m.sharedGaps.Each(m.Site, "", func(it lwwstore.Item[[]query.Gap]) bool {
@@ -173,6 +179,19 @@ func (m *Module) ListGaps(class event.Class) ([]query.Gap, error) {
 		list[i].From = timeutil.Later(list[i].From, oldest)
 	}
 	return list, nil
+}
+
+// listRestoreGaps returns the periods that the site has forgotten by going back in time. It knows neither their events nor
+// what it has dropped in them.
+func (m *Module) listRestoreGaps(class event.Class) (list []query.Gap, _ error) {
+	if m.listRestores == nil || !slices.Contains(searchedClasses(), class) {
+		return nil, nil
+	}
+	records, err := m.listRestores()
+	for _, r := range records {
+		list = append(list, query.Gap{Store: storeClasses()[class], From: r.CompleteThrough.Add(-maxUnsavedAge), Until: r.At})
+	}
+	return list, err
 }
 
 // MayHaveGaps reports whether the store lacks events or logs of any period, or that is not known.

@@ -22,6 +22,7 @@ import (
 	"fengsui/node/storage/eventstore/wal"
 	"fengsui/node/storage/logcopy"
 	"fengsui/node/storage/lwwstore"
+	"fengsui/node/storage/restores"
 	"fengsui/node/storage/victorialogs"
 )
 
@@ -46,9 +47,10 @@ type Module struct {
 	eventCounts     []*classCounts
 	recountRequests chan struct{}
 
-	dropped    *gaps.Log
-	dropTally  dropTally
-	sharedGaps *lwwstore.Collection[[]query.Gap] // by node; nil unless the nodes share their store
+	dropped      *gaps.Log
+	dropTally    dropTally
+	listRestores func() ([]*restores.Record, error) // nil until the module is open
+	sharedGaps   *lwwstore.Collection[[]query.Gap]  // by node; nil unless the nodes share their store
 }
 
 // New returns the module, not yet open.
@@ -63,6 +65,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
+	m.listRestores = restores.Open(m.Documents()).List
 	if err := m.openGaps(); err != nil {
 		return err
 	}

@@ -202,7 +202,7 @@ async function withdraw() {
       </div>
     </ContentSection>
     <SightingTimeline :indicator="indicator" />
-    <BlockStatus v-if="/^(ip|cidr)/.test(indicator.kind)" :value :seen="indicator.sightings" />
+    <BlockStatus v-if="/^(ip|cidr)/.test(indicator.kind ?? '')" :value :seen="indicator.sightings" />
     <ContentSection
       v-if="groups?.length"
       :title="t('intel.alerts')"
