@@ -111,7 +111,8 @@ func (e *simEngine) flush(ctx context.Context) {
 		return
 	}
 	request := sure(http.NewRequestWithContext(context.WithoutCancel(ctx), http.MethodPost, "http://engine/internal/force_flush", nil))
-	response := sure(e.transport.RoundTrip(request))
+	response, err := e.transport.RoundTrip(request)
+	sure(0, err)
+	defer response.Body.Close()
 	sure(io.Copy(io.Discard, response.Body))
-	sure(0, response.Body.Close())
 }

@@ -176,8 +176,8 @@ func (a *Account) findStillListed(code identity.Site, listLifted func() []netip.
 		for _, list := range a.service.findBlockReport(code, node.Name).Listed {
 			lifted := listLifted()
 			for _, entry := range list.Entries {
-				for _, p := range intersectPrefixes(lifted, entry) {
-					found[list.listKey] = append(found[list.listKey], p)
+				if parts := intersectPrefixes(lifted, entry); len(parts) > 0 {
+					found[list.listKey] = append(found[list.listKey], parts...)
 				}
 			}
 		}
