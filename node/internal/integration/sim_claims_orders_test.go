@@ -30,7 +30,7 @@ type simTarget struct {
 	until time.Time
 	lifts []simAct
 
-	isExtended bool
+	extendedAt identity.Site // the highest that may have extended it
 	// isSeparated means that it may have been extended alone, which moves it to an order of its own.
 	isSeparated bool
 }
@@ -144,10 +144,14 @@ func (c *orderClaims) extend(n *simNode, request blocking.ChangeRequest, targets
 		return
 	}
 	for _, target := range targets {
-		if act.isCertain && target.until.After(act.ended) && !target.isSeparated {
+		// An extension from above outranks that of a site which has not yet heard of it.
+		isOutranked := target.extendedAt != "" && !n.site().Contains(target.extendedAt)
+		if !isOutranked {
+			target.extendedAt = n.site()
+		}
+		if act.isCertain && target.until.After(act.ended) && !target.isSeparated && !isOutranked {
 			target.until = act.began.Add(request.Duration)
 		}
-		target.isExtended = true
 		target.isSeparated = target.isSeparated || request.Target == target.address
 	}
 	for i := range result.Orders {
@@ -253,7 +257,7 @@ func (c *orderClaims) checkKnown() error {
 func (c *orderClaims) checkFirewalls(order *simOrder, target *simTarget) error {
 	isLifted := slices.ContainsFunc(target.lifts, func(a simAct) bool { return a.isCertain })
 	// An extension at one end of a broken link may outrank a lift at the other.
-	if isLifted && target.isExtended {
+	if isLifted && target.extendedAt != "" {
 		return nil
 	}
 	for _, n := range c.nodes {

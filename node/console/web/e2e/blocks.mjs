@@ -221,7 +221,8 @@ async function testSecondEvents(stage, tree, county) {
     writeFileSync(join(restored.folder, 'own.txt'), '198.51.100.16/29\n')
     await restored.cli('policy', 'issue', 'blocklist', 'own', 'own.txt', '--yes')
     await until('the list is in force', async () => (await listStopped(restored, [liftedAlone.address])).length)
-    const stays = new RegExp(`${offline}  ${kept.address} stays blocked by the block list own of ${offline}`)
+    // The list also covers the address that was lifted earlier, which the order's line names too.
+    const stays = new RegExp(`${offline}  (\\S+, )?${kept.address} stays blocked by the block list own of ${offline}`)
     assert.match(await cli('enforce', 'lift', kept.address, '--yes', '--lang', 'en'), stays)
     assert.match(await cli('enforce', 'list', kept.address, '--lang', 'en'), stays)
     assert.deepEqual(await listStopped(restored, [kept.address]), [kept.address])
