@@ -49,7 +49,7 @@ type Module struct {
 
 	dropped      *gaps.Log
 	dropTally    dropTally
-	listRestores func() ([]*restores.Record, error) // nil until the module is open
+	listRestores func() ([]*restores.Record, error) // nil unless the store outlives the node
 	sharedGaps   *lwwstore.Collection[[]query.Gap]  // by node; nil unless the nodes share their store
 }
 
@@ -65,7 +65,9 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	m.listRestores = restores.Open(m.Documents()).List
+	if m.Config.Store.IsExternal() {
+		m.listRestores = restores.Open(m.Documents()).List
+	}
 	if err := m.openGaps(); err != nil {
 		return err
 	}
