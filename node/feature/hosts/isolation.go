@@ -207,7 +207,7 @@ const (
 	Agentless     = "agentless" // a Windows host, known from logs, alerts and scans
 )
 
-// machineState compares what a machine has reported with what it is told.
+// machineState compares the reported isolation of a machine with the ordered one.
 type machineState struct {
 	machine
 	wanted *Isolation // see agentOrders.findIsolation

@@ -67,7 +67,7 @@ func (all agentOrders) findOrdered(m *Member, at machine) *Isolation {
 	return found
 }
 
-// findIsolation returns what a machine is told: the isolation that it should have, or the last that has ended, or nil.
+// findIsolation returns the active isolation of a machine, or else the last that has ended, or nil.
 func (all agentOrders) findIsolation(m *Member, at machine) *Isolation {
 	ordered := all.findOrdered(m, at)
 	switch {

@@ -236,7 +236,7 @@ func listHosts(f *command.Flags) hostAction {
 	}
 }
 
-// warnOfHost prints what is wrong with a host's key or its isolation.
+// warnOfHost prints a warning for a shared key, and for an isolation without an order.
 func warnOfHost(f *command.Flags, r *hosts.Row) {
 	if r.Clones != nil {
 		f.Notef("several machines use the key of %s, from %s: enrol each anew\n", r.Name, strings.Join(r.Clones, ", "))

@@ -1,5 +1,5 @@
 // Package prevalence has package past search a tree of sites for the facts of compromised hosts and for the indicators
-// of notices. It judges how usual each is, and sends a lead for each host of a rare one.
+// of notices. It assesses how usual each is, and sends a lead for each host of a rare one.
 //
 // The topmost site that is connected searches once for all. It sends the numbers down to the sites concerned, each with only
 // its own hosts. A site that gets no result from above searches its own subtree.
