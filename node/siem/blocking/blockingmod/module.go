@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"fengsui/analyze/alert"
+	"fengsui/federation/ledger"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/config"
 	"fengsui/node/infra/background"
@@ -125,6 +126,7 @@ func (m *Module) open(h *module.Host) error {
 		Triage:      m.Hooks.Triage,
 		Now:         m.policy.ExpiryClock,
 		WaitApplied: m.WaitApplied,
+		DropActor:   func(ctx context.Context) context.Context { return ledger.WithActor(ctx, ledger.Actor{}, nil) },
 		OnChange:    m.Hooks.OnOrderChange,
 	})
 	m.Service, err = blocking.New(blocking.Config{

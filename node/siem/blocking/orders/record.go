@@ -3,8 +3,6 @@ package orders
 import (
 	"context"
 	"slices"
-
-	"fengsui/federation/ledger"
 )
 
 // Record stores orders that are decided in a step with an audit record of its own, such as a triage act or an approval.
@@ -20,7 +18,7 @@ func (s *Store) Record(ctx context.Context, list []Order) error {
 			missing[change.Verb] = append(missing[change.Verb], pendingChange{&list[i], change})
 		}
 	}
-	ctx = ledger.WithActor(ctx, ledger.Actor{}, nil)
+	ctx = s.cfg.DropActor(ctx)
 	// Lifts come first, so that an order which was undone is never in force.
 	for _, verb := range []Verb{Lift, Give} {
 		for batch := range slices.Chunk(missing[verb], batchSize) {

@@ -49,6 +49,8 @@ type Config struct {
 	Triage      func() Triage
 	Now         func() time.Time // the time by which orders expire
 	WaitApplied func(context.Context)
+	// DropActor makes a change the node's own in the audit. Programs that link no ledger use this package too.
+	DropActor func(context.Context) context.Context
 	// OnChange is called after this node has stored a change.
 	OnChange func(context.Context, *Order, Change)
 }

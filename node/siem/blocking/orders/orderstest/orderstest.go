@@ -31,6 +31,7 @@ func New(t testing.TB, site identity.Site, tree *topology.Lineage, triage orders
 	return orders.NewStore(orders.Config{
 		Site: site, Tree: tree, Log: log, Triage: func() orders.Triage { return triage },
 		Now: time.Now, WaitApplied: func(context.Context) {},
+		DropActor: func(ctx context.Context) context.Context { return ctx },
 	})
 }
 
