@@ -52,6 +52,7 @@ type StoredClass struct {
 	Query   string `json:"query,omitempty" doc:"finds it in that store"`
 	Partial bool   `json:"partial,omitempty" doc:"a node or a store did not answer"`
 	Error   string `json:"error,omitempty"`
+	Gaps    string `json:"gaps,omitempty" doc:"the periods of the day of which the store lacks events"`
 }
 
 // NodeCount is the number of records at one node. With an external event store (placement "cluster"), it is the number
@@ -152,7 +153,14 @@ func (c *Catalog) countEvents(ctx context.Context, class StoredClass) StoredClas
 	sortNodes(class.Nodes)
 	class.Partial = !result.Complete
 	if class.Partial && len(result.Sites) > 0 {
-		class.Error = result.Sites[0].Reason
+		site := result.Sites[0]
+		if len(site.Gaps) > 0 {
+			// Every store has answered, and the count of what they hold is exact.
+			class.Partial = false
+			class.Gaps = site.Reason
+		} else {
+			class.Error = site.Reason
+		}
 	}
 	return class.withError(err)
 }

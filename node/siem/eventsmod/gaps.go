@@ -25,8 +25,7 @@ import (
 
 // A store lacks events for four kinds of reason. Those that never reached it are in the list of package gaps. Those
 // that it has lost show in its counts, so that a restore closes the gap. Days that it has deleted before their time
-// show in its record of expiry. An external store outlives a restore, whose record shows the time that the
-// site has forgotten.
+// show in its record of expiry. The time since a restored backup shows in the record of the restore.
 
 const (
 	day = 24 * time.Hour

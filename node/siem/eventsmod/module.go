@@ -49,7 +49,7 @@ type Module struct {
 
 	dropped      *gaps.Log
 	dropTally    dropTally
-	listRestores func() ([]*restores.Record, error) // nil unless the store outlives the node
+	listRestores func() ([]*restores.Record, error) // nil until the module is open
 	sharedGaps   *lwwstore.Collection[[]query.Gap]  // by node; nil unless the nodes share their store
 }
 
@@ -65,9 +65,7 @@ func (m *Module) Spec() module.Spec {
 
 func (m *Module) open(h *module.Host) error {
 	m.Host = h
-	if m.Config.Store.IsExternal() {
-		m.listRestores = restores.Open(m.Documents()).List
-	}
+	m.listRestores = restores.Open(m.Documents()).List
 	if err := m.openGaps(); err != nil {
 		return err
 	}

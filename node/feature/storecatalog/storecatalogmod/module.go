@@ -164,6 +164,9 @@ func runList(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	for _, d := range list {
+		if d.Gaps != "" {
+			e.Notef("%s is not counted in full: %s\n", d.Class, d.Gaps)
+		}
 		if d.Partial {
 			e.Notef("%s is not counted in full: %s\n", d.Class, d.Error)
 			err = command.Exit(1)

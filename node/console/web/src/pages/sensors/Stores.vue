@@ -51,7 +51,9 @@ const columns = computed(() => [
     <DataTable v-slot="{ row: c }" :columns :rows="data" row-key="class">
       <td>
         {{ t(`stores.class.${c.class}`) }}
-        <p v-if="c.partial" class="note bad">{{ t('stores.partial', { why: translateServerText(c.error ?? '') }) }}</p>
+        <p v-if="c.partial || c.gaps" class="note bad">
+          {{ t('stores.partial', { why: translateServerText(c.error ?? c.gaps ?? '') }) }}
+        </p>
       </td>
       <td class="second">{{ t(`stores.store.${c.store}`) }}</td>
       <td class="second">
