@@ -90,19 +90,19 @@ func (s *Server) cacheSummary(site identity.Site, summary *wire.Summary) {
 	s.latestSummaries[site] = summary
 }
 
-// Refresh updates the health of the sites below in summary, which is this site's own summary. It is meant for times
-// when this site cannot commit to its ledger, so that the children's reports in the ledger are stale.
+// Refresh updates the health and the links of the sites below in summary, which is this site's own summary. It is meant
+// for times when this site cannot commit to its ledger, so that the children's reports in the ledger are stale.
 //
-// Refresh takes the health from the latest heartbeats that this node has received. It clears the health of a site if
+// Refresh takes both from the latest heartbeats that this node has received. It clears the health of a site if
 // the child that reports on it has no session on this node.
 func (s *Server) Refresh(summary *wire.Summary) {
 	// The key includes the reporting child, so a child can report only on its own subtree.
 	type reportKey struct{ child, site string }
-	reported := map[reportKey][]byte{}
+	reported := map[reportKey]*wire.SiteState{}
 	s.mu.Lock()
 	for child, latest := range s.latestSummaries {
 		for _, state := range latest.Sites {
-			reported[reportKey{child: string(child), site: state.Site}] = state.Health
+			reported[reportKey{child: string(child), site: state.Site}] = state
 		}
 	}
 	s.mu.Unlock()
@@ -115,7 +115,13 @@ func (s *Server) Refresh(summary *wire.Summary) {
 		if state.Parent == summary.Site {
 			directChildOf[state.Site] = state.Site
 		}
-		state.Health = reported[reportKey{child: directChildOf[state.Site], site: state.Site}]
+		latest := reported[reportKey{child: directChildOf[state.Site], site: state.Site}]
+		// A child is no witness of its own link.
+		if latest != nil && state.Parent != summary.Site {
+			state.Online = latest.Online
+			state.Since = latest.Since
+		}
+		state.Health = latest.GetHealth()
 		if len(state.Health) > wire.HealthBytesMax {
 			state.Health = nil
 		}

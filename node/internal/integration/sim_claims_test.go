@@ -198,6 +198,7 @@ func (c *claimTree) playFullDisks() {
 			c.freeDisk(n)
 		case !isFull && c.chance.IntN(25) == 0:
 			c.count("steps: a disk fills")
+			c.log.Info("simulated full disk", "node", n.cfg.Site+"/"+n.cfg.Node)
 			n.isDiskFull.Store(true)
 			c.fullSince[n] = time.Now()
 		}

@@ -340,3 +340,17 @@ func TestTimedBlocksEndAtACountyThatIsCutOff(t *testing.T) {
 		}
 	})
 }
+
+func TestAProvinceWithAFullDiskSeesACountyGoOffline(t *testing.T) {
+	bubble(t, func(s *sim) {
+		province, _ := s.root("440000")
+		county := province.child("440100").child("440106")
+		province.shows("440106", "online", api.TopologySite.IsReachable)
+		province.isDiskFull.Store(true)
+		s.pass(time.Minute)
+		county.off()
+		province.shows("440106", "offline", func(site api.TopologySite) bool { return site.Link == "offline" })
+		county.on()
+		province.shows("440106", "online again", api.TopologySite.IsReachable)
+	})
+}
