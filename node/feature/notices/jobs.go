@@ -309,11 +309,11 @@ func (f *follower) storePast(ctx context.Context, s *schedule, began time.Time, 
 	return f.storeOrReread(ctx, s, results)
 }
 
-// storeRecent has a site searched in full if it has not answered, or has a new gap.
+// storeRecent has a site searched in full if it has not answered, or has a new or a longer gap.
 func (f *follower) storeRecent(ctx context.Context, s *schedule, began time.Time, results []result) error {
 	s.recentAt = began
 	for i, found := range results {
-		if !found.Answer.isFinal() || s.record.findSite(found.Site).answer.lacksAny(found.Answer.Omissions) {
+		if !found.Answer.isFinal() || !s.record.findSite(found.Site).answer.coversAll(found.Answer.Omissions) {
 			s.addRetry(found.Site)
 		}
 		results[i].Answer = nil

@@ -28,6 +28,17 @@ func (a *answer) lacksAny(omissions []past.Omission) bool {
 	})
 }
 
+// coversAll reports whether an answer, which may be nil, names the whole of each omission. A gap grows when the site
+// drops further events soon after it. The period without a kind of digest grows all the time, and need only be known.
+func (a *answer) coversAll(omissions []past.Omission) bool {
+	isUncovered := func(o past.Omission) bool {
+		return o.Digest == "" && !slices.ContainsFunc(a.Omissions, func(known past.Omission) bool {
+			return overlaps(known, o) && !known.From.After(o.From) && !known.Until.Before(o.Until)
+		})
+	}
+	return !a.lacksAny(omissions) && !slices.ContainsFunc(omissions, isUncovered)
+}
+
 // followOmissions returns the answer's omissions, and the known ones that the site no longer names because their days
 // have expired. Any other that it no longer names has been restored and searched.
 func (a *answer) followOmissions(known []past.Omission) (omissions []past.Omission) {

@@ -73,3 +73,18 @@ func TestAGapStaysInTheRecordWhenItsDayExpires(t *testing.T) {
 		s.checkCounties(number, "no_data 0 0, no_data 0 0, partial 0 0")
 	})
 }
+
+func TestAGapThatGrowsIsNamedInFull(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		s.connect(countyC, time.Hour, "10.3.1.7", ordinary)
+		s.loseLogs(time.Hour)
+		number := s.handle(shortNotice, ActRequest{})
+		s.runFor(5 * time.Minute)
+		s.loseLogs(time.Hour)
+		s.runFor(time.Minute)
+		const want = "07:05 至 2000-01-01 08:06 丢失"
+		if reply := s.readReply(number); !strings.Contains(reply, want) {
+			t.Errorf("got %s, want %s", reply, want)
+		}
+	})
+}
