@@ -354,3 +354,20 @@ func TestAProvinceWithAFullDiskSeesACountyGoOffline(t *testing.T) {
 		province.shows("440106", "online again", api.TopologySite.IsReachable)
 	})
 }
+
+func TestAFollowerShowsNoOldReportWhileItsLeaderCannotCommit(t *testing.T) {
+	bubble(t, func(s *sim) {
+		leader, _ := s.root("440000")
+		followers := []*simNode{leader.peer("n2"), leader.peer("n3")}
+		county := leader.child("440100").child("440106")
+		for _, n := range followers {
+			n.shows("440106", "with its health", func(site api.TopologySite) bool { return site.Health.Reported })
+		}
+		leader.isDiskFull.Store(true)
+		s.pass(time.Minute)
+		county.off()
+		for _, n := range followers {
+			n.shows("440106", "not as online", func(site api.TopologySite) bool { return !site.IsReachable() })
+		}
+	})
+}

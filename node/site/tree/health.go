@@ -35,12 +35,11 @@ const (
 	leaderlessReportInterval = 10 * time.Second
 )
 
-// healthSample is an encoded health report with its time. ledgerStuck is set if the report says that the ledger (the
-// site's replicated database) cannot commit.
+// healthSample is an encoded health report with its time.
 type healthSample struct {
-	at          time.Time
-	encoded     []byte
-	ledgerStuck bool
+	at         time.Time
+	encoded    []byte
+	stuckNodes []string // those that report that the ledger cannot commit
 }
 
 // healthReports holds the latest health of this node and of its site.
@@ -58,8 +57,23 @@ func (s *healthSample) ifFresh() healthSample {
 }
 
 func sampleOf(h *wire.SiteHealth) *healthSample {
-	stuck := slices.ContainsFunc(h.Problems, func(p *wire.SiteProblem) bool { return p.Id == sitehealth.Ledger })
-	return &healthSample{at: time.Now(), encoded: register.EncodeHealth(h), ledgerStuck: stuck}
+	sample := &healthSample{at: time.Now(), encoded: register.EncodeHealth(h)}
+	for _, p := range h.Problems {
+		if p.Id == sitehealth.Ledger {
+			sample.stuckNodes = append(sample.stuckNodes, p.Node)
+		}
+	}
+	return sample
+}
+
+// isLedgerStuck reports whether this node or its leader cannot commit. A follower's own checks pass while the leader's
+// disk is full.
+func (t *Tree) isLedgerStuck() bool {
+	if len(t.health.node.Load().ifFresh().stuckNodes) > 0 {
+		return true
+	}
+	leader, hasLeader := t.Cluster.Leader()
+	return hasLeader && !t.Cluster.IsLeader() && slices.Contains(t.health.site.Load().ifFresh().stuckNodes, leader)
 }
 
 // watchHealth keeps the health reports of this node and its site current until ctx ends. It writes nothing to the
@@ -174,7 +188,7 @@ func (t *Tree) reportHealth(ctx context.Context) error {
 func (t *Tree) addHealth(summary *wire.Summary) {
 	// A ledger that cannot commit holds only stale reports. Refresh replaces them with the latest health from the child
 	// sites' heartbeat sessions on this node.
-	if t.health.node.Load().ifFresh().ledgerStuck {
+	if t.isLedgerStuck() {
 		t.Register.Refresh(summary)
 	}
 	// The first entry is this site itself.

@@ -185,7 +185,29 @@ func (t *Tree) View() (api.TopologySite, error) {
 	summary, err := t.Subtree()
 	view := reparent.View(t.Site.String(), summary.GetSites(), t.Lineage.Document())
 	t.addFileLinks(&view)
+	if t.isLedgerStuck() {
+		t.doubtUnseenLinks(&view)
+	}
 	return view, err
+}
+
+// doubtUnseenLinks makes unknown what only the ledger calls online. Another node may hold the session, or none.
+func (t *Tree) doubtUnseenLinks(view *api.TopologySite) {
+	var doubt func(site *api.TopologySite)
+	doubt = func(site *api.TopologySite) {
+		if site.IsReachable() {
+			site.Link = "unknown"
+		}
+		for i := range site.Children {
+			doubt(&site.Children[i])
+		}
+	}
+	for i := range view.Children {
+		child := &view.Children[i]
+		if !child.ThirdParty && !t.Register.HasSession(identity.Site(child.Site)) {
+			doubt(child)
+		}
+	}
 }
 
 // FindSiteCodes returns the codes of the sites in the view that have a name, in any case.
