@@ -14,10 +14,10 @@ import (
 	"fengsui/node/site/policy"
 )
 
-// endTolerance covers the rounding of an end on its way to a place and back.
+// endTolerance is more than the rounding of an end on its way to a place and back.
 const endTolerance = 2 * time.Second
 
-func endsBefore(end, other time.Time) bool { return end.Add(endTolerance).Before(other) }
+func endsBefore(end, other time.Time) bool { return other.Sub(end) >= endTolerance }
 
 // checkEnd compares the end that a place has confirmed with the wanted one. After its end a place stops nothing.
 func checkEnd(p *blockstate.Place, wanted, now time.Time) {

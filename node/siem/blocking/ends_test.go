@@ -224,6 +224,7 @@ func TestAnIsolationIsConfirmedWithItsEnd(t *testing.T) {
 	order := blockstate.Order{Site: testSite, Target: testHost, Until: now.Add(9 * time.Hour)}
 	for held, want := range map[time.Duration]blockstate.OutcomeState{
 		9 * time.Hour: blockstate.OutcomeInForce, time.Hour: blockstate.OutcomePartial, -time.Hour: blockstate.OutcomePending,
+		9*time.Hour - time.Second: blockstate.OutcomeInForce, 9*time.Hour - endTolerance: blockstate.OutcomePartial,
 	} {
 		p := blockstate.Place{Target: testHost, State: blockstate.InForce, Reach: blockstate.ReachAll, Until: now.Add(held)}
 		checkEnd(&p, order.Until, now)
