@@ -10,13 +10,12 @@ import (
 	"slices"
 	"strings"
 	"unicode"
-	"unicode/utf8"
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
-	"golang.org/x/net/html/charset"
-	"golang.org/x/text/encoding/simplifiedchinese"
+	htmlcharset "golang.org/x/net/html/charset"
 
+	"fengsui/internal/charset"
 	"fengsui/internal/strutil"
 )
 
@@ -68,17 +67,14 @@ type Page struct {
 	Covers []string // elements that cover the whole window
 }
 
-// Decode converts a body to UTF-8. A body that declares no encoding and is not UTF-8 is decoded as GB 18030.
+// Decode converts a body to UTF-8, by the character set that its header or its markup declares.
 func Decode(body []byte, contentType string) string {
-	if utf8.Valid(body) {
-		return string(body)
+	_, declared, isCertain := htmlcharset.DetermineEncoding(body, contentType)
+	if !isCertain && declared == "windows-1252" { // That is the library's answer for a page that declares nothing.
+		declared = ""
 	}
-	encoding, name, certain := charset.DetermineEncoding(body, contentType)
-	if !certain && name == "windows-1252" {
-		encoding = simplifiedchinese.GB18030
-	}
-	text, _ := encoding.NewDecoder().Bytes(body) // decoders replace invalid bytes instead of failing
-	return strings.ToValidUTF8(string(text), "\ufffd")
+	text, _, _ := charset.Decode(body, declared)
+	return string(text)
 }
 
 // Parse parses a page as its server sent it. Hidden elements are inferred from the styles within the page.

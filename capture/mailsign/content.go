@@ -10,9 +10,8 @@ import (
 	"unicode/utf8"
 
 	"golang.org/x/net/html"
-	"golang.org/x/text/encoding/htmlindex"
-	"golang.org/x/text/encoding/simplifiedchinese"
 
+	"fengsui/internal/charset"
 	"fengsui/internal/lazyregexp"
 )
 
@@ -65,24 +64,6 @@ var (
 	simplifiedText = strings.NewReplacer("郵", "邮", "帳", "帐", "賬", "账", "號", "号", "戶", "户", "碼", "码", "補", "补",
 		"貼", "贴", "領", "领", "發", "发", "驗", "验", "證", "证", "級", "级", "過", "过", "關", "关", "閉", "闭", "掃", "扫")
 )
-
-// decodeText returns text as UTF-8. Chinese mail often has GBK under no name or a wrong one.
-func decodeText(data []byte, charset string) string {
-	// An excerpt may end within a character.
-	isUTF8 := len(data)-len(bytes.ToValidUTF8(data, nil)) < min(utf8.UTFMax, len(data)/8+1)
-	if isUTF8 && !strings.HasPrefix(charset, "utf-16") {
-		return string(data)
-	}
-	encoding, err := htmlindex.Get(charset)
-	if err != nil || charset == "us-ascii" {
-		encoding = simplifiedchinese.GB18030
-	}
-	decoded, err := encoding.NewDecoder().Bytes(data)
-	if err != nil {
-		return string(data)
-	}
-	return string(decoded)
-}
 
 // normalize returns text in lower case, with a sentence on each line, and without what is put between Chinese
 // characters to get them past filters.
@@ -231,4 +212,9 @@ func holdsOnlyDocuments(data []byte) bool {
 	return isComplete && !slices.ContainsFunc(members, func(member string) bool {
 		return !strings.HasSuffix(member, "/") && !slices.Contains(documentTypes, extensionOf(member))
 	})
+}
+
+func decodeText(data []byte, declared string) string {
+	text, _, _ := charset.Decode(data, declared)
+	return string(text)
 }

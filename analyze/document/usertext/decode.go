@@ -6,21 +6,13 @@ import (
 	"bytes"
 	"errors"
 	"fmt"
-	"unicode/utf8"
+	"strings"
 
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/charmap"
-	"golang.org/x/text/encoding/simplifiedchinese"
-	"golang.org/x/text/encoding/unicode"
-
+	"fengsui/internal/charset"
 	"fengsui/internal/lazyregexp"
 )
 
-const (
-	byteOrderMark = "\ufeff"
-	replacement   = "\ufffd"
-	sampleBytes   = 4 << 10
-)
+const replacement = "\ufffd"
 
 // Decode converts a text file to UTF-8 with LF line ends, and also returns the name of its original encoding. It
 // accepts the forms in which an editor may save a file: with a byte order mark, as UTF-16 or GB 18030, and with CRLF or
@@ -69,124 +61,19 @@ func CheckIsText(raw []byte) error {
 	return nil
 }
 
-var declaresLatin = lazyregexp.New(`(?i)^\s*<\?xml[^>]{0,60}(iso-8859-1|windows-1252)`)
+// declaration finds the character set in an XML declaration, or in the meta element of a page.
+var declaration = lazyregexp.New(`(?is)^\s*<(?:\?xml[^>]{0,60}encoding|.*?meta\b[^>]*charset)\s*=\s*["']?([\w-]+)`)
 
-// Convert converts raw to UTF-8 without a byte order mark. It also returns the name of the original encoding, and the
-// number of invalid characters that it replaced with U+FFFD.
-//
-// It uses an XML declaration of the encoding only if the bytes are neither UTF-16 nor UTF-8, because files are often
-// saved again with the old declaration. If nothing else fits, it assumes GB 18030, the superset of GBK.
+// Convert is [charset.Decode] for a file, which may declare its character set itself.
 func Convert(raw []byte) (text []byte, name string, replaced int) {
-	var from encoding.Encoding
-	order, isUTF16 := utf16Order(raw)
-	switch valid := utf8.Valid(raw); {
-	case isUTF16:
-		name = "UTF-16"
-		from = unicode.UTF16(order, unicode.UseBOM)
-	case valid && !isGBKValidAsUTF8(raw):
-		return bytes.TrimLeft(raw, byteOrderMark), "UTF-8", 0
-	case declaresLatin.Match(raw[:min(len(raw), sampleBytes)]):
-		name = "Windows-1252"
-		from = charmap.Windows1252
-	case !valid && isDamagedUTF8(bytes.TrimPrefix(raw, []byte(byteOrderMark))):
-		name = "UTF-8"
-		from = unicode.UTF8
-	default:
-		name = "GB 18030"
-		from = simplifiedchinese.GB18030
-		raw = bytes.TrimPrefix(raw, []byte(byteOrderMark))
+	const maxDeclarationBytes = 1024
+	declared := ""
+	// A declaration that can be read as ASCII is not in UTF-16, whatever it says.
+	if match := declaration.FindSubmatch(raw[:min(len(raw), maxDeclarationBytes)]); match != nil {
+		declared = strings.TrimPrefix(strings.ToLower(string(match[1])), "utf-16")
 	}
-	text, _ = from.NewDecoder().Bytes(raw) // these decoders replace invalid input and never fail
-	text = bytes.TrimLeft(text, byteOrderMark)
-	return text, name, bytes.Count(text, []byte(replacement))
+	return charset.Decode(raw, declared)
 }
-
-// utf16Order recognises UTF-16 by its byte order mark, or by ASCII characters whose other byte is zero.
-func utf16Order(raw []byte) (order unicode.Endianness, ok bool) {
-	if bytes.HasPrefix(raw, []byte("\xff\xfe")) || bytes.HasPrefix(raw, []byte("\xfe\xff")) {
-		// the decoder follows the byte order mark, so this order is only a placeholder
-		return unicode.LittleEndian, true
-	}
-	sample := raw[:min(len(raw), sampleBytes)]
-	if len(raw)%2 != 0 || bytes.IndexByte(sample, 0) < 0 {
-		return order, false
-	}
-	isASCII := func(b byte) bool { return b == '\t' || b == '\n' || b == '\r' || (b >= ' ' && b < 0x7f) }
-	little, big := 0, 0
-	for i := 0; i < len(sample); i += 2 {
-		switch a, b := sample[i], sample[i+1]; {
-		case a == 0 && b == 0:
-			return order, false
-		case b == 0 && isASCII(a):
-			little++
-		case a == 0 && isASCII(b):
-			big++
-		}
-	}
-	if big > little {
-		order = unicode.BigEndian
-	} else {
-		order = unicode.LittleEndian
-	}
-	// At least 5% of the code units must be ASCII in one byte order, and more than twice as many as in the other.
-	codeUnits := len(sample) / 2
-	majority, minority := max(little, big), min(little, big)
-	return order, 20*majority >= codeUnits && majority > 2*minority+1
-}
-
-// isGBKValidAsUTF8 recognises the few Chinese characters whose GBK bytes are also valid UTF-8, such as 郑伟. As UTF-8
-// they decode to letters of rare alphabets.
-func isGBKValidAsUTF8(raw []byte) bool {
-	rare := false
-	for i := 0; i < len(raw); i++ {
-		if raw[i] < utf8.RuneSelf {
-			continue
-		}
-		r, size := utf8.DecodeRune(raw[i:])
-		i++
-		// i is now at the second byte. A common Chinese character has two bytes in GBK, and the second is at least
-		// 0xa1.
-		if size != 2 || raw[i] < 0xa1 {
-			return false
-		}
-		// These ranges cover mainly phonetic letters, extended Cyrillic, Armenian and Hebrew.
-		if (r >= 0x220 && r < 0x2c0) || (r >= 0x460 && r < 0x600) {
-			rare = true
-		}
-	}
-	return rare
-}
-
-// isDamagedUTF8 reports whether raw is UTF-8 with a few stray bytes, rather than Chinese in GB 18030, where invalid
-// UTF-8 bytes are frequent and adjacent.
-func isDamagedUTF8(raw []byte) bool {
-	// score is the evidence for UTF-8. Each valid character of three or more bytes adds 1, and so does each isolated
-	// invalid byte. Each byte pattern that is typical of GB 18030 subtracts 2.
-	score := 0
-	for i := 0; i < len(raw); {
-		r, size := utf8.DecodeRune(raw[i:])
-		switch {
-		case size >= 3:
-			score++
-		case r != utf8.RuneError:
-			// A valid character of one or two bytes is no evidence either way.
-		case i+3 < len(raw) && isDigit(raw[i+1]) && raw[i+2] > 0x80 && isDigit(raw[i+3]):
-			// This is a four-byte character of GB 18030.
-			score -= 2
-			size = 4
-		case i > 0 && raw[i-1] >= 0x80, i+1 < len(raw) && raw[i+1] >= 0x80:
-			// The invalid byte is next to another non-ASCII byte.
-			score -= 2
-		default:
-			// The invalid byte stands alone among ASCII bytes.
-			score++
-		}
-		i += size
-	}
-	return score > 0
-}
-
-func isDigit(b byte) bool { return b >= '0' && b <= '9' }
 
 // NormalizeLineEnds converts CRLF to LF, and also CR if it is the prevailing line end. It drops the Ctrl-Z with which
 // `copy` ends a file on Windows.

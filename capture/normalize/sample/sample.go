@@ -15,13 +15,11 @@ import (
 	"slices"
 	"strings"
 	"time"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/capture/event"
 	"fengsui/capture/logs"
 	"fengsui/capture/normalize"
+	"fengsui/internal/charset"
 	"fengsui/internal/chinatime"
 )
 
@@ -85,14 +83,10 @@ func (r *Result) SeverityCorrect() bool {
 	return r.Line.Severity == "" || r.Severity == r.Line.Severity
 }
 
-// Text returns a line as UTF-8. A line that is not valid UTF-8 is decoded as GB 18030.
+// Text returns a line as UTF-8.
 func Text(raw []byte) []byte {
-	if !utf8.Valid(raw) {
-		if b, err := simplifiedchinese.GB18030.NewDecoder().Bytes(raw); err == nil {
-			return b
-		}
-	}
-	return raw
+	text, _, _ := charset.Decode(raw, "")
+	return text
 }
 
 // Check parses l and compares the event with its expectations. received is the line's arrival time.

@@ -8,6 +8,8 @@ import (
 	"io"
 	"slices"
 	"strings"
+
+	"fengsui/internal/charset"
 )
 
 // viewerTimeColumns are Event Viewer's names for the column of the time.
@@ -27,7 +29,7 @@ func findTable(head []byte) *table {
 	lines := strings.SplitN(string(head), "\n", maxLinesBeforeHeader+2)
 	for i, line := range lines[:min(len(lines), maxLinesBeforeHeader+1)] {
 		for _, separator := range ",\t;" {
-			if t := parseHeader(toUTF8(line), separator); t != nil {
+			if t := parseHeader(charset.DecodeString(line), separator); t != nil {
 				t.headerLine = i
 				return t
 			}

@@ -7,6 +7,7 @@ import (
 	"regexp"
 	"strings"
 
+	"fengsui/internal/charset"
 	"fengsui/internal/lazyregexp"
 )
 
@@ -33,7 +34,7 @@ type layout struct {
 
 // findLayout returns the layout of a file that begins with head, or nil.
 func findLayout(head []byte) *layout {
-	text := strings.TrimLeft(toUTF8(trimToLines(head)), " \t\r\n")
+	text := strings.TrimLeft(charset.DecodeString(trimToLines(head)), " \t\r\n")
 	first, rest, _ := strings.Cut(text, "\n")
 	first = strings.TrimSpace(first)
 	switch {
@@ -80,7 +81,7 @@ func (l *layout) read(in io.Reader, c *converter) error {
 		size = 0
 	}
 	for scanner.Scan() {
-		line := toUTF8(scanner.Text())
+		line := charset.DecodeString(scanner.Text())
 		if l.isStart(line) {
 			finishRecord()
 		}

@@ -16,11 +16,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/simplifiedchinese"
 
 	"fengsui/capture/windows"
+	"fengsui/internal/charset"
 	"fengsui/internal/lazyregexp"
 )
 
@@ -75,15 +73,6 @@ type converter struct {
 	unreadTime              string
 }
 
-// toUTF8 converts text that Chinese Windows or Excel has written in GBK.
-func toUTF8(text string) string {
-	if utf8.ValidString(text) {
-		return text
-	}
-	converted, _ := simplifiedchinese.GB18030.NewDecoder().String(text) // it replaces invalid bytes, and never fails
-	return converted
-}
-
 func (c *converter) convert(r record) {
 	if r.xml != "" {
 		c.onEvent([]byte(strings.TrimSpace(r.xml)))
@@ -94,14 +83,14 @@ func (c *converter) convert(r record) {
 		c.damaged++
 		return
 	}
-	r.provider = toUTF8(r.provider)
+	r.provider = charset.DecodeString(r.provider)
 	// These are the provider's names for people.
 	if strings.HasPrefix(r.provider, "Microsoft Windows security auditing") ||
 		strings.HasPrefix(r.provider, "Microsoft Windows 安全审核") {
 		r.provider = securityProvider
 	}
-	r.channel = cmp.Or(localChannels[toUTF8(r.channel)], r.channel, windows.FindChannel(r.provider, id))
-	message := strings.TrimSpace(strings.ReplaceAll(toUTF8(r.message), "\r\n", "\n"))
+	r.channel = cmp.Or(localChannels[charset.DecodeString(r.channel)], r.channel, windows.FindChannel(r.provider, id))
+	message := strings.TrimSpace(strings.ReplaceAll(charset.DecodeString(r.message), "\r\n", "\n"))
 	members := messageValues(id, r.provider, message)
 	if command := members["CommandLine"]; r.isWrapped && command != "" {
 		members["CommandLine"] = strings.NewReplacer(" \n", " ", "\n", " ").Replace(command)
@@ -116,11 +105,11 @@ func (c *converter) convert(r record) {
 		r.provider = linuxProvider
 		r.channel = windows.FindChannel(linuxProvider, id)
 	}
-	c.addTime(members, toUTF8(r.time))
+	c.addTime(members, charset.DecodeString(r.time))
 	members["EventID"] = r.id
 	members["SourceName"] = r.provider
 	for name, value := range map[string]string{
-		"Channel": r.channel, "Computer": toUTF8(r.computer), "RecordNumber": r.number, "Message": message,
+		"Channel": r.channel, "Computer": charset.DecodeString(r.computer), "RecordNumber": r.number, "Message": message,
 	} {
 		if value != "" {
 			members[name] = value

@@ -9,8 +9,7 @@ import (
 	"unicode"
 	"unicode/utf8"
 
-	"golang.org/x/text/encoding/simplifiedchinese"
-
+	"fengsui/internal/charset"
 	"fengsui/internal/lazyregexp"
 )
 
@@ -150,12 +149,8 @@ func decodeResponse(text string) string {
 		return text
 	}
 	var decoded strings.Builder
-	decoder := simplifiedchinese.GB18030.NewDecoder()
 	for line := range strings.Lines(text) {
-		if !utf8.ValidString(line) {
-			line, _ = decoder.String(line) // cannot fail: the decoder replaces invalid bytes
-		}
-		decoded.WriteString(line)
+		decoded.WriteString(charset.DecodeString(line))
 	}
 	return decoded.String()
 }
