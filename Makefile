@@ -20,7 +20,8 @@ PROTOC_GEN_GO_VERSION := v1.36.12
 AS_SHIPPED := CGO_ENABLED=0 go test -trimpath -vet=off
 GO_RUN := CGO_ENABLED=0 go run -trimpath
 # Tools and libraries that the system tests use. None of them is a service: servers are unpacked, by deploy/unpack.
-DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm gpg gpg-agent nftables smbclient iproute2 procps file python3 poppler-utils clamav-testfiles tesseract-ocr tesseract-ocr-chi-sim libhivex-bin wapiti
+DEBIAN := chromium tcpdump tshark tcpreplay nmap rpm gpg gpg-agent nftables smbclient iproute2 procps file python3 poppler-utils clamav-testfiles tesseract-ocr tesseract-ocr-chi-sim libhivex-bin wapiti \
+	libreoffice-writer-nogui libreoffice-calc-nogui fonts-wqy-microhei
 # Outside data, where internal/testenv looks for it: see docs/README.md.
 TEST_DATA ?= ../shared/data
 DATA_DIR := $(or $(wildcard $(TEST_DATA)),.cache/data)

@@ -8,6 +8,7 @@ import (
 
 	"fengsui/analyze/dataclass"
 	"fengsui/analyze/personal"
+	"fengsui/internal/charset"
 	"fengsui/internal/strutil"
 )
 
@@ -78,7 +79,7 @@ func hash(parts ...string) uint64 {
 }
 
 func decodeBody(body []byte) []byte {
-	text, _ := personal.Encoding(body).NewDecoder().Bytes(body) // decoders replace invalid bytes instead of failing
+	text, _, _ := charset.Decode(body, "")
 	return text
 }
 

@@ -69,6 +69,8 @@ func (f *File) Table(isHeader func(Header) bool) (bool, error) {
 			f.Losses.Add("lines before the header", NotRead, "")
 		case table.SkipSheet:
 			f.recordLoss("sheet", "it has no row of known headings", skip.Sheet)
+		case table.SkipStruck:
+			f.Losses.Add("value", "it is struck through", skip.Text)
 		case table.SkipHidden:
 			f.recordLoss("sheet", "it is hidden", skip.Sheet)
 		}

@@ -7,24 +7,24 @@ import (
 
 	"golang.org/x/net/html"
 	"golang.org/x/net/html/atom"
-	"golang.org/x/text/encoding"
-	"golang.org/x/text/encoding/simplifiedchinese"
-	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/width"
+
+	"fengsui/internal/charset"
 )
 
 // Plain converts a server's response into text in which Find can search for personal data. It decodes GB 18030 and
 // UTF-16, and resolves JSON escapes and full-width digits. Markup is reduced to a line for each row or paragraph, with
 // tabs between cells. It may return body itself.
 func Plain(body []byte) []byte {
-	if enc := Encoding(body); enc != encoding.Nop {
-		if decoded, err := enc.NewDecoder().Bytes(body); err == nil {
-			body = decoded
-		}
-	}
+	body, _, _ = charset.Decode(body, "")
 	if bytes.HasPrefix(bytes.TrimLeft(body, " \t\r\n\ufeff"), []byte("<")) {
 		body = flatten(body)
 	}
+	return Normalize(body)
+}
+
+// Normalize resolves the JSON escapes and the full-width digits of a text in UTF-8. It may return body itself.
+func Normalize(body []byte) []byte {
 	// Convert full-width characters to ASCII, but only if the text has a full-width 1. That digit serves as a cheap
 	// sign that numbers are written in full width.
 	if bytes.Contains(body, []byte("１")) {
@@ -57,33 +57,6 @@ func normalizeCheckX(text []byte) []byte {
 
 func countTrailingDigits(text []byte) int {
 	return len(text) - len(bytes.TrimRight(text, "0123456789"))
-}
-
-// Encoding guesses the encoding of a text from all of it or its beginning. It returns encoding.Nop for UTF-8, even with
-// a few invalid characters.
-func Encoding(text []byte) encoding.Encoding {
-	if bytes.HasPrefix(text, []byte("\xff\xfe")) || bytes.HasPrefix(text, []byte("\xfe\xff")) {
-		return unicode.UTF16(unicode.LittleEndian, unicode.UseBOM)
-	}
-	if utf8.Valid(text) {
-		return encoding.Nop
-	}
-	// Each valid character of three or more bytes, such as a Chinese one, counts for UTF-8. Each invalid byte counts
-	// double against it.
-	utf8Score := 0
-	for utf8.FullRune(text) {
-		r, size := utf8.DecodeRune(text)
-		text = text[size:]
-		if size >= 3 {
-			utf8Score++
-		} else if r == utf8.RuneError {
-			utf8Score -= 2 // three bytes of GB 18030 often happen to be valid UTF-8
-		}
-	}
-	if utf8Score >= 0 {
-		return encoding.Nop
-	}
-	return simplifiedchinese.GB18030
 }
 
 // unescape resolves backslash escapes such as \n and \u4e2d, and leaves invalid ones unchanged.

@@ -206,8 +206,13 @@ var fences = []struct {
 	},
 	{
 		"github.com/xuri/excelize",
-		[]string{"analyze/document/table"},
-		"one place reads the workbooks of others, within limits",
+		[]string{"analyze/document/table/tabletest"},
+		"it only writes workbooks for tests, because it reads a hostile one without limits",
+	},
+	{
+		"github.com/pdfcpu/pdfcpu",
+		[]string{"analyze/document/pdf"},
+		"one place reads PDF, in a process that may be killed",
 	},
 	{
 		"github.com/parquet-go/parquet-go",

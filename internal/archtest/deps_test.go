@@ -11,8 +11,8 @@ var (
 	databaseDrivers = []string{
 		"modernc.org/sqlite", "github.com/jackc/pgx", "github.com/go-sql-driver/mysql", "github.com/microsoft/go-mssqldb",
 	}
-	logClients     = []string{"github.com/twmb/franz-go", "github.com/cloudsoda/go-smb2", "github.com/pkg/sftp"}
-	workbookReader = []string{"github.com/xuri/excelize"}
+	logClients  = []string{"github.com/twmb/franz-go", "github.com/cloudsoda/go-smb2", "github.com/pkg/sftp"}
+	fileReaders = []string{"github.com/pdfcpu/pdfcpu", "github.com/bodgit/sevenzip"}
 )
 
 // A library that these packages reach is linked into the agent, or into the tests of some hundred packages.
@@ -30,7 +30,7 @@ func TestWidelyImportedPackagesStayLight(t *testing.T) {
 		if imports[start] == nil {
 			t.Errorf("package %s does not exist", folder)
 		}
-		for _, libraries := range [][]string{databaseDrivers, logClients, workbookReader} {
+		for _, libraries := range [][]string{databaseDrivers, logClients, fileReaders} {
 			for _, library := range libraries {
 				if chain := findImportChain(imports, start, library, map[string]bool{}); chain != nil {
 					t.Errorf("%s links %s: %s", folder, library, strings.Join(chain, " → "))

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"fengsui/analyze/document/content"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
@@ -162,6 +163,8 @@ func (sc *scanState) addRow(sheet string, l *layout, r record, isCSV bool) error
 		Headings:     l.renamed,
 		Cells:        r.cells,
 		fieldColumns: l.fieldColumns,
+
+		hiddenColumns: r.hiddenColumns,
 	}
 	for i, cell := range r.cells {
 		switch {
@@ -219,7 +222,7 @@ func (sc *scanState) callerReadsColumn(l *layout, column int) bool {
 }
 
 func errorFault(heading, value string) string {
-	if value == notCalculated {
+	if value == content.NotCalculated {
 		return fmt.Sprintf(
 			"column %.60q has a formula that was never calculated: open the file in a spreadsheet and save it", heading)
 	}

@@ -3,6 +3,8 @@ package table
 import (
 	"fmt"
 	"strings"
+
+	"fengsui/analyze/document/content"
 )
 
 // The separators that are tried, the likeliest first.
@@ -184,7 +186,7 @@ func normalizeCell(cell string) string {
 func IsErrorValue(cell string) bool {
 	switch cell {
 	case "#N/A", "#REF!", "#VALUE!", "#DIV/0!", "#NAME?", "#NUM!", "#NULL!", "#SPILL!", "#CALC!",
-		"#GETTING_DATA", notCalculated:
+		"#GETTING_DATA", content.NotCalculated:
 		return true
 	}
 	return false

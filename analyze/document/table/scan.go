@@ -23,6 +23,9 @@ type record struct {
 	comment      bool
 	precedesRows bool // the row is a comment that is followed by data rows, so it may hold their headings
 	unterminated bool // the last row, without a line end
+
+	hiddenColumns []int
+	struck        []string // the texts that were left out of its cells
 }
 
 func (r record) nonEmptyCells() (n int) {
@@ -38,25 +41,21 @@ type sheet struct {
 	name    string
 	hidden  bool
 	records []record // none is blank
+	// notes are the paragraphs around the table of a document, and struck has the texts that are struck through.
+	notes, struck []record
 }
 
 // Source is a file that has been decoded or unpacked, but not yet read as a table.
 type Source struct {
 	encoding string
 	text     []byte
-	sheets   []sheet // not nil for a workbook; none is empty
+	sheets   []sheet // not nil for a workbook or a document
 }
 
-// IsWorkbook reports whether a file looks like XLSX.
-func IsWorkbook(data []byte) bool {
-	return bytes.HasPrefix(data, []byte("PK\x03\x04")) &&
-		(bytes.Contains(data, []byte("xl/workbook.xml")) || bytes.Contains(data, []byte(`xl\workbook.xml`)))
-}
-
-// Open decodes a text file or unpacks a workbook. It rejects a workbook that has more than about rowsMax rows.
+// Open decodes a text file, or reads the tables of a document. It rejects a workbook that has more than about rowsMax rows.
 func Open(data []byte, rowsMax int) (*Source, error) {
-	if IsWorkbook(data) {
-		sheets, err := readWorkbook(data, rowsMax)
+	if IsDocument(data) {
+		sheets, err := readSheets(data, rowsMax)
 		return &Source{sheets: sheets}, err
 	}
 	decoded, encoding, err := usertext.Decode(data)
@@ -209,11 +208,17 @@ func (sc *scanState) readSheets(sheets []sheet) error {
 		case sh.hidden:
 			sc.recordSkip(name, record{}, SkipHidden)
 		case starts[i].score == 0 || !sc.isSameTable(starts[i], best):
-			sc.recordSkip(name, record{cells: sh.records[0].cells}, SkipSheet)
+			sc.recordSkip(name, record{cells: slices.Concat(sh.records, sh.struck)[0].cells}, SkipSheet)
 		default:
 			// Rows are labelled with their sheet's name only if the workbook has several sheets.
 			if len(sheets) == 1 {
 				name = ""
+			}
+			for _, note := range sh.notes {
+				sc.recordSkip(name, record{cells: note.cells}, SkipFooter)
+			}
+			for _, struck := range sh.struck {
+				sc.recordSkip(name, struck, SkipStruck)
 			}
 			if err := sc.readBody(name, starts[i]); err != nil {
 				return err
@@ -366,8 +371,7 @@ func (sc *scanState) noHeaderError(guess sheetStart) error {
 		return fmt.Errorf("%w: the file is empty", ErrNoHeader)
 	}
 	if strings.HasPrefix(guess.headings[0], "<") {
-		return fmt.Errorf("%w: this is HTML or XML, as some systems export under the name .xls; open it in a spreadsheet and save it as XLSX",
-			ErrNoHeader)
+		return fmt.Errorf("%w: this is HTML or XML without a table", ErrNoHeader)
 	}
 	// The Summary lists the columns so that the user can map them. The error quotes only the first few.
 	const maxQuotedHeadings, maxQuotedFields = 8, 4

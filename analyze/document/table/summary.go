@@ -29,6 +29,7 @@ const (
 	SkipFooter  = outline.SkipFooter
 	SkipSheet   = outline.SkipSheet
 	SkipHidden  = outline.SkipHidden
+	SkipStruck  = outline.SkipStruck
 	SkipMore    = outline.SkipMore
 )
 

@@ -1,4 +1,5 @@
-// Package table reads tables as office software saves them: CSV with any common separator and encoding, and XLSX.
+// Package table reads tables as office software saves them: CSV with any common separator and encoding, and the
+// workbooks, text documents and web pages of package content. Text that is struck through is left out.
 //
 // It finds the headings below titles on every sheet, fills merged cells, and skips repeated headings, totals and notes.
 // Everything that it leaves out is listed in the Summary, and a row that may be misread carries a Fault. Interpreting
@@ -12,6 +13,7 @@ import (
 	"fmt"
 	"slices"
 
+	"fengsui/analyze/document/content"
 	"fengsui/analyze/document/usertext"
 	"fengsui/internal/strutil"
 )
@@ -19,7 +21,7 @@ import (
 // Limits of Read, and of every workbook.
 const (
 	BytesMax     = 32 << 20 // of a file
-	ColumnsMax   = 256
+	ColumnsMax   = content.MaxColumns
 	CellBytesMax = 32 << 10
 	RowsDefault  = 100_000
 )
@@ -52,6 +54,14 @@ type Row struct {
 	Headings     []string // without "*" and the like; shared by the rows below them
 	Cells        []string // without outer spaces; there may be fewer or more than headings
 	fieldColumns map[string]int
+
+	hiddenColumns []int
+}
+
+// IsHidden reports whether a person does not see the cell of a field, because its row, its column or its text is hidden.
+func (r Row) IsHidden(field string) bool {
+	column, ok := r.fieldColumns[field]
+	return ok && slices.Contains(r.hiddenColumns, column)
 }
 
 // Cell returns the text of a field, and whether the row's sheet has a column for it.

@@ -154,10 +154,10 @@ func TestRefusalsNameTheCause(t *testing.T) {
 	}
 	for file, want := range map[string]string{
 		"":                                     "empty",
-		"<html><table><tr><td>name":            "HTML",
+		"<html><p>name":                        "HTML",
 		"name,address,name,address\na,1,b,2\n": "side by side",
 		"设备,位置\n甲,1\n":                         `the file has "设备", "位置"`,
-		"\xd0\xcf\x11\xe0\xa1":                 ".xls",
+		"\xd0\xcf\x11\xe0\xa1\xb1\x1a\xe1":     "damaged",
 		"%PDF-1.7":                             "PDF",
 		"PK\x03\x04word/document.xml":          "Word",
 		"name,address\n甲甲甲,1\n\xff,2\n":        "line 3",

@@ -107,7 +107,7 @@ func (g *Guard) Check(observable threat.Observable) string {
 	// Reject the parents of the site's names too, because a sensor matches all subdomains of a domain indicator.
 	case g.own.hasName(host, ""), isDomain && g.ownAncestors[host]:
 		return "our own name"
-	case isDomain && publicSuffix(host) == host:
+	case isDomain && publicSuffix(host) == host && !isTunnelName(host):
 		return "a suffix under which anybody has names"
 	}
 	for _, l := range g.lists {
@@ -163,6 +163,13 @@ func (g *Guard) CheckPattern(e pattern.Expr) (reason string) {
 		}
 	}
 	return reason
+}
+
+// isTunnelName recognises one customer's name at a tunnel service. The list of suffixes has a wildcard for these, as it
+// has for the regions of a cloud, which do serve many.
+func isTunnelName(name string) bool {
+	_, parent, _ := strings.Cut(name, ".")
+	return parent == "localto.net" || parent == "localtonet.com"
 }
 
 func publicSuffix(name string) string {

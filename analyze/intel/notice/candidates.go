@@ -34,6 +34,9 @@ func listCandidates(mentions []mention, options Options) (candidates []Candidate
 	hosts := collectHosts(findings)
 	for _, f := range findings {
 		f.Reason = hosts.reviseReason(f)
+		if f.Reason == "" && isShared(f.host) {
+			f.Reason = Shared
+		}
 		f.IsTicked = f.Reason == ""
 		candidates = append(candidates, f.Candidate)
 	}

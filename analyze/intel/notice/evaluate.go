@@ -50,7 +50,7 @@ func (e evaluator) findReason(m mention) Reason {
 		return Damaged
 	case isCalledHarmless(m):
 		return Harmless
-	case !m.isDigest() && isCalledVictim(m):
+	case !m.isDigest() && isCalledVictim(m), isForgedSender(m):
 		return Victim
 	}
 	if host := m.findHost(); host != "" && e.IsOwn != nil && e.IsOwn(host) {
@@ -110,6 +110,11 @@ func isCalledVictim(m mention) bool {
 		return isLabelled || isBelowVictims && m.isListed && m.hasAddress()
 	}
 	return isBelowVictims || m.role == victim && (m.isFirm || !m.isListed)
+}
+
+// isForgedSender recognises the mailbox of an authority or a school that an attacker has only claimed.
+func isForgedSender(m mention) bool {
+	return m.isMailbox() && isInstitution(m.findDomain()) && strutil.ContainsAny(m.wordsBefore, "伪造", "伪装", "冒用", "冒充", "假冒", "仿冒")
 }
 
 func evaluateDigest(m mention) Reason {

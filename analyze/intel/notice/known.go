@@ -19,8 +19,8 @@ func makeSet(words string) func() map[string]bool {
 }
 
 var (
-	// privateEndings are in use although the public DNS lacks them.
-	privateEndings = makeSet("example test invalid local lan internal onion bit i2p")
+	// privateEndings are in use although the public DNS lacks them. Botnets use those of OpenNIC and Emercoin.
+	privateEndings = makeSet("example test invalid local lan internal onion bit i2p dyn geek libre pirate parody indy cyb bazar emc")
 	// usualEndings rarely end anything but a domain.
 	usualEndings = makeSet("com net org cn top xyz ru info biz cc vip club online site icu edu gov example onion")
 	// cheapEndings are top-level domains that vendors and authorities hardly use.

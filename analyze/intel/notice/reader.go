@@ -231,6 +231,13 @@ func (r *reader) readValues(p paragraph, values []value) {
 	}
 	r.settleDirection(r.mentions[first:])
 	readGroups(r.mentions[first:], text)
+	if columns != nil && r.table.isLifted(text) {
+		for i := first; i < len(r.mentions); i++ {
+			if r.mentions[i].role != victim {
+				r.mentions[i].setFirmRole(spared)
+			}
+		}
+	}
 	r.noteValue()
 	// A line such as "C2: …" ends a plain section about something else.
 	isAccusation := columns == nil && r.mentions[len(r.mentions)-1].isFirmly(hostile)

@@ -19,6 +19,10 @@ const (
 	FileName  Reason = "file-name"
 	OtherID   Reason = "other-id"
 	Unsure    Reason = "unsure"
+	Shared    Reason = "shared"
+	Struck    Reason = "struck"
+	Hidden    Reason = "hidden"
+	Unclear   Reason = "unclear"
 )
 
 var reasonWords = map[Reason]struct{ english, chinese string }{
@@ -36,6 +40,10 @@ var reasonWords = map[Reason]struct{ english, chinese string }{
 	FileName:  {"the name of a file or of program code", "文件名或代码中的名称"},
 	OtherID:   {"a key or an identifier, not a file's digest", "密钥或编号，不是文件哈希"},
 	Unsure:    {"nothing says that it is hostile", "通报未说明其为恶意"},
+	Shared:    {"a CDN's address, which many sites share", "CDN 共用地址，封禁会波及大量网站"},
+	Struck:    {"it is struck through", "已被划去"},
+	Hidden:    {"it is hidden, or stands in a comment", "位于隐藏内容或批注中"},
+	Unclear:   {"the page leaves its cell or its end in doubt", "无法从版面确定其所在单元格或结尾"},
 }
 
 // English returns the reason in English words.
@@ -45,4 +53,6 @@ func (r Reason) English() string { return reasonWords[r].english }
 func (r Reason) Chinese() string { return reasonWords[r].chinese }
 
 // IsDoubt reports whether the value may be hostile after all, so that somebody should look at it.
-func (r Reason) IsDoubt() bool { return r == Unsure || r == Broken || r == Damaged }
+func (r Reason) IsDoubt() bool {
+	return r == Unsure || r == Broken || r == Damaged || r == Shared || r == Unclear
+}

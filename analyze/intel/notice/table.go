@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	usertable "fengsui/analyze/document/table"
 	"fengsui/internal/lazyregexp"
 	"fengsui/internal/strutil"
 )
@@ -12,6 +13,7 @@ import (
 type table struct {
 	delimiter string
 	columns   []wording
+	statuses  []int // the columns that say whether a row is to be blocked
 }
 
 // sureColumnsMin is the number of cells from which commas or spaces show a table and not a phrase.
@@ -75,6 +77,9 @@ func readHeader(text string) (table, bool) {
 		if w.namesKind() || w.hasRoleWithin(tightGapMax) {
 			named++
 		}
+		if usertable.IsStatusHeading(strings.Trim(text[start:end], cellTrimmings)) {
+			t.statuses = append(t.statuses, len(t.columns))
+		}
 		t.columns = append(t.columns, w)
 		start = end
 	}
@@ -84,6 +89,20 @@ func readHeader(text string) (table, bool) {
 		return t, named > 1 && isWide
 	}
 	return t, named > 1 || named == 1 && (t.isExact() || isWide)
+}
+
+// cellTrimmings are the delimiters and the quotes around a cell.
+const cellTrimmings = " \t|,;，\""
+
+// isLifted reports whether the status of a row says that its values are not to be blocked.
+func (t table) isLifted(row string) bool {
+	if len(t.statuses) == 0 {
+		return false
+	}
+	ends := append([]int{0}, splitCells(row, t.delimiter)...)
+	return slices.ContainsFunc(t.statuses, func(column int) bool {
+		return column+1 < len(ends) && usertable.IsLifted(strings.Trim(row[ends[column]:ends[column+1]], cellTrimmings))
+	})
 }
 
 // markInfectedHosts takes a column such as 主机IP for the victims', if another column holds what is hostile.

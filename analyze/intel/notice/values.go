@@ -262,7 +262,10 @@ func readIPv4(s string) value {
 	}
 	v := parseValue(threat.IP, text)
 	switch {
-	case v.fault != "" || rest == "":
+	case v.fault != "": // Where two addresses run together, the rest of the digits is none either.
+		v.end += countLeading(s[v.end:], func(c byte) bool { return isDigit(c) || c == '.' })
+		return v
+	case rest == "":
 		return v
 	case isAlnum(rest[0]):
 		v.fault = Version

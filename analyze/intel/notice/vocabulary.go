@@ -99,5 +99,5 @@ var vocabulary = map[role]string{
 		名下,公网,互联网,系统,设备,页面,程序,软件,端口,相关,请,立即,使用,部分,{非,排除,已排除,不含,无}误报,
 		{攻击,事件,样本,技术,漏洞,情报}详情,{不,非}正常,the,a,an,of,is,are,was,were,at,and,or,as,to,for,its,following,
 		below,list,value,port,tcp,udp,from,on,in,with,by,via,it,this,that,http,https,dns,另有,还有,另外,此外,依次,具体,
-		主要,即,最早于,{无法,不能,影响}正常,单位`,
+		主要,即,未解封,最早于,{无法,不能,影响}正常,单位`,
 }

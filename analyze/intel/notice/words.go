@@ -159,6 +159,7 @@ func readWording(text string) (w wording) {
 }
 
 func (w *wording) addPhrase(p phrase) {
+	isAboutSubject := w.has(kindOfHost) && slices.Contains([]string{"涉及ip", "涉及域名", "涉及url"}, p.text)
 	w.roles |= 1 << p.role
 	if p.impliesHost() {
 		w.roles |= 1 << kindOfHost
@@ -173,6 +174,8 @@ func (w *wording) addPhrase(p phrase) {
 	// These only complete the phrase before them, as in 补丁下载, "malicious file" and "legitimate traffic".
 	case p.role == suspect && w.gap <= firmGapMax && w.last.isAnyOf(hostile, reference, remedy, contact, spared),
 		p.role == suspect && w.gap == 0 && w.last == harmless,
+		// In C2服务器涉及IP, the subject says whose addresses they are.
+		isAboutSubject && w.last == hostile && w.gap <= nearGapMax,
 		p.role == fileName && w.gap <= nearGapMax && w.last.isAnyOf(harmless, remedy):
 		w.gap = 0
 	default:

@@ -9,12 +9,12 @@ package dissect
 
 import (
 	"bytes"
-	"errors"
 	"io"
 	"path"
 	"slices"
 	"strings"
 
+	"fengsui/analyze/document/unpack"
 	"fengsui/capture/file"
 	"fengsui/capture/mailsign"
 	"fengsui/internal/lazyregexp"
@@ -25,7 +25,7 @@ const (
 	BytesMax    = 32 << 20 // of the file, and of each part
 	unpackedMax = 128 << 20
 	partsMax    = 5000
-	depthMax    = 10
+	depthMax    = unpack.MaxDepth
 )
 
 // Reasons why a part was not read completely.
@@ -78,11 +78,11 @@ func formats() []format {
 		{"document", "Composite Document", readOLE},
 		{"document", "Rich Text", readRTF},
 		{"pdf", "PDF", readPDF},
-		{"archive", "7-zip", read7z},
-		{"archive", "RAR", readRAR},
-		{"archive", "POSIX tar|tar archive", readTar},
-		{"archive", "ISO 9660", readISO},
-		{"archive", "gzip|bzip2|XZ|Zstandard", readCompressed},
+		{"archive", "7-zip", newArchiveReader(unpack.SevenZip)},
+		{"archive", "RAR", newArchiveReader(unpack.RAR)},
+		{"archive", "POSIX tar|tar archive", newArchiveReader(unpack.Tar)},
+		{"archive", "ISO 9660", newArchiveReader(unpack.ISO)},
+		{"archive", "gzip|bzip2|XZ|Zstandard", newArchiveReader(unpack.Unknown)},
 		{
 			"archive",
 			"Microsoft Cabinet|ARJ|ACE|LHa|MS Windows HtmlHelp|RPM|Debian binary",
@@ -183,7 +183,10 @@ func (p *Part) identify() (read func(*Part) error) {
 	case bytes.Contains(head, []byte("%PDF-")) && bytes.Contains(p.Data, []byte("endobj")):
 		p.Kind = "pdf"
 		read = readPDF
-	case isMail(p.Data):
+	case bytes.HasPrefix(head, []byte(unpack.TNEFSignature)):
+		p.Kind = "archive"
+		read = newArchiveReader(unpack.TNEF)
+	case unpack.IsMail(p.Data):
 		p.Kind = "mail"
 		read = readMail
 	case strings.Contains(p.Type, "text") || strings.Contains(p.Type, "SVG"):
@@ -214,7 +217,7 @@ func (p *Part) mayBePacked() bool {
 }
 
 // unopenedType matches the descriptions of containers.
-var unopenedType = lazyregexp.New(`(?i)compress|archive|filesystem|disk image|TNEF`)
+var unopenedType = lazyregexp.New(`(?i)compress|archive|filesystem|disk image`)
 
 // Worth reports whether a file is worth analyzing because it can carry code. It decides from the name and the first
 // bytes. Images, web pages and style sheets, which make up most traffic, are skipped.
@@ -276,7 +279,7 @@ func (p *Part) unpack(r io.Reader) []byte {
 			return data[:1<<20] // keep only the start; the rest of a bomb is padding
 		}
 	} else if err != nil {
-		p.markUnread(unreadReason(err))
+		p.markUnread(findUnreadReason(err))
 	}
 	return data
 }
@@ -296,8 +299,6 @@ func (p *Part) addChild(child Part) {
 	isArchiveWithProgram := child.Kind == "archive" && slices.Contains(child.Facts, "carries-program")
 	p.addFactIf("carries-program", isProgram || isArchiveWithProgram)
 }
-
-var errDamaged = errors.New("damaged")
 
 // File extensions that a double click runs, that an interpreter runs, and that suggest a harmless document.
 const (

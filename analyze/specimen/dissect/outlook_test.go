@@ -1,6 +1,10 @@
 package dissect
 
-import "testing"
+import (
+	"testing"
+
+	"fengsui/analyze/document/unpack"
+)
 
 func TestOutlookPropertiesMakeAMail(t *testing.T) {
 	for want, properties := range map[string]map[string]string{
@@ -30,7 +34,7 @@ func FuzzOutlookMail(f *testing.F) {
 	f.Fuzz(func(t *testing.T, tag string, data []byte) {
 		message := outlookMail{}
 		message.addStream("__substg1.0_"+tag, data)
-		if text := message.formatMIME(); len(data) < 500 && !isMail(text) {
+		if text := message.formatMIME(); len(data) < 500 && !unpack.IsMail(text) {
 			t.Errorf("got %q, want a mail", text)
 		}
 	})

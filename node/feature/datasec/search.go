@@ -13,8 +13,10 @@ import (
 	"time"
 
 	"fengsui/analyze/dataclass"
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/personal"
 	"fengsui/federation/task"
+	"fengsui/internal/charset"
 	"fengsui/node/feature/datasec/database"
 	"fengsui/node/feature/datasec/fileshare"
 	"fengsui/node/feature/scanpermit"
@@ -265,9 +267,7 @@ func (s *sourceScan) recordAsset(a Asset, labels []dataclass.Label) {
 
 // displayName decodes a file name and masks personal numbers, which file names often contain.
 func displayName(name string) string {
-	// decoders replace invalid bytes instead of failing
-	decoded, _ := personal.Encoding([]byte(name)).NewDecoder().String(name)
-	return personal.Redact(decoded)
+	return personal.Redact(charset.DecodeString(name))
 }
 
 // unreadableReason returns a short reason for an error that affects only one table or file, and "" for any other error.
@@ -281,9 +281,9 @@ func unreadableReason(err error) string {
 		{database.ErrSchemaMismatch, "unlike"}, // the table differs from its listed definition
 		{fs.ErrPermission, "denied"},
 		{fileshare.ErrTooDeep, "too-large"},
-		{textextract.ErrEncrypted, "encrypted"},
-		{textextract.ErrTooLarge, "too-large"},
-		{textextract.ErrFormat, "format"},
+		{unpack.ErrEncrypted, "encrypted"},
+		{unpack.ErrTooLarge, "too-large"},
+		{unpack.ErrFormat, "format"},
 		{textextract.ErrNoTool, "no-tool"}, // the program that reads this format cannot be run
 		{textextract.ErrIllegible, "illegible"},
 	} {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"io"
+	"strings"
 
 	"fengsui/analyze/document"
 	"fengsui/analyze/document/table"
@@ -23,15 +24,24 @@ func ReadUserFile(ctx context.Context, name string, r io.Reader, all *threat.Col
 	if len(bytes.TrimSpace(head)) == 0 {
 		return feed.Reading{}, notice.ErrEmpty
 	}
-	text, warning, err := noticefile.Convert(ctx, name, head)
+	converted, err := noticefile.Convert(ctx, name, head)
 	if err != nil {
 		return feed.Reading{}, err
 	}
-	reading, err := feed.ReadFile(io.MultiReader(bytes.NewReader(text), r), all, columns)
-	if warning != nil {
+	if converted == nil {
+		return feed.ReadFile(io.MultiReader(bytes.NewReader(head), r), all, columns)
+	}
+	reading, err := feed.ReadFile(strings.NewReader(converted.Text), all, columns)
+	if converted.Warning != nil {
 		all.CountSkipped()
 		reading.Incomplete = true
-		reading.Losses = append(reading.Losses, document.Loss{What: "part of the file", Why: warning.Error(), Count: 1})
+		reading.Losses = append(reading.Losses, document.Loss{What: "part of the file", Why: converted.Warning.Error(), Count: 1})
 	}
+	var withheld document.Losses
+	for _, c := range converted.Withheld {
+		withheld.Add("value", c.Reason.English(), c.Value)
+		reading.Incomplete = reading.Incomplete || c.Reason.IsDoubt()
+	}
+	reading.Losses = append(reading.Losses, withheld.List()...)
 	return reading, err
 }

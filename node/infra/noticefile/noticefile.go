@@ -1,5 +1,5 @@
 // Package noticefile reads a security notice from a file: text in any usual encoding, a Word or WPS document, a table,
-// a PDF, or a saved mail with its attachments.
+// a web page, a PDF or OFD file, an archive, or a saved mail with its attachments.
 package noticefile
 
 import (
@@ -11,8 +11,10 @@ import (
 	"time"
 
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/notice"
+	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/textextract"
 )
 
@@ -28,27 +30,35 @@ var (
 // File is a notice that was read from a file.
 type File struct {
 	notice.Reading
-	Text    string // the candidates' line numbers refer to it
-	Warning error  // why a part of the file, such as an attachment, was not read
+	// Rendering has the text to which the candidates' line numbers refer.
+	notice.Rendering
+	Warning error // why parts of the file, such as attachments, were not read
 }
 
 // Read reads the notice in a file. The format is detected from the content.
 func Read(ctx context.Context, name string, data []byte, options notice.Options) (File, error) {
-	file, err := extractText(ctx, name, data)
+	file, err := render(ctx, name, data)
 	if err != nil {
 		return File{}, err
 	}
-	file.Reading, err = notice.ReadContext(ctx, file.Text, options)
+	file.Reading, err = file.Rendering.Read(ctx, options)
 	return file, err
 }
 
-// IsDocument reports whether a file must be converted before its text can be read: a document, a page or a mail.
-// Plain text, JSON, gzip and an XLSX workbook are not, because the readers of lists and tables take them.
-func IsDocument(data []byte) bool {
-	isBinary := !table.IsWorkbook(data) && usertext.CheckIsText(data) != nil
-	isMail := textextract.IsMail(data) && !quotesMail(data)
-	isPage := textextract.IsPage(data) && !isPlainXML(data)
-	return isBinary || isMail || isPage || textextract.IsPicture(data)
+// webPage matches the beginning of one, but not that of other XML, or of a text that quotes some tags.
+var webPage = lazyregexp.New(`(?i)^(?:<\?xml[^>]*>\s*|<!--[^>]*>\s*)*<(?:!doctype html|html|head|body|meta|table|div|style|title)\b`)
+
+// isText reports whether a file is read as it is written.
+func isText(data []byte) bool {
+	head, _, _ := usertext.Convert(data[:min(len(data), unpack.HeadBytes)])
+	switch unpack.Detect(data) {
+	case unpack.Text, unpack.Page, unpack.WideText:
+		return !webPage.Match(unpack.TrimStart(head))
+	case unpack.Mail:
+		return quotesMail(data)
+	default:
+		return false
+	}
 }
 
 // quotesMail reports whether the header of a mail is defanged, and so is an exhibit in a report.
@@ -57,63 +67,59 @@ func quotesMail(data []byte) bool {
 	return bytes.Contains(header, []byte("[.]")) && !bytes.Contains(header, []byte("MIME-Version"))
 }
 
-func isPlainXML(data []byte) bool {
-	head := data[:min(len(data), 1024)]
-	return bytes.Contains(head, []byte("<?xml")) && !bytes.Contains(head, []byte("<html"))
-}
-
-// Convert returns the text of a document, and any other file as it is. The warning says why a part was not read.
-func Convert(ctx context.Context, name string, data []byte) (text []byte, warning, err error) {
-	if !IsDocument(data) {
-		return data, nil, nil
+// Convert returns the text of a document, a page or a mail, but no candidates. Its result is nil for a file that the
+// readers of lists and tables take as it is: plain text, JSON, XML, gzip and a workbook.
+func Convert(ctx context.Context, name string, data []byte) (*File, error) {
+	kind := unpack.Detect(data)
+	if kind == unpack.Gzip || kind == unpack.Unknown || isText(data) || table.IsWorkbook(data) {
+		return nil, nil //nolint:nilnil // nothing needs converting
 	}
-	file, err := extractText(ctx, name, data)
+	file, err := render(ctx, name, data)
 	// A tag that the notice quotes must not make the text look like XML.
-	return []byte(strings.TrimLeft(notice.StripMarkup(file.Text), "<")), file.Warning, err
+	file.Text = strings.TrimLeft(notice.StripMarkup(file.Text), "<")
+	return &file, err
 }
 
-func extractText(ctx context.Context, name string, data []byte) (File, error) {
-	if len(data) > BytesMax {
-		return File{}, ErrTooLarge
-	}
-	var text limitedText
-	var err error
-	if textextract.IsText(data) || textextract.IsPage(data) || textextract.IsMail(data) && quotesMail(data) {
-		// The general extraction would also resolve escapes and keep scripts.
-		decoded, encoding, replaced := usertext.Convert(data)
-		if _, err = text.Write(decoded); err == nil && replaced > 0 {
-			err = fmt.Errorf("%d characters are not valid %s", replaced, encoding)
-		}
-	} else {
-		limits := textextract.Limits{Unpacked: 4 * BytesMax, Time: time.Minute, SkipsPictures: true}
-		err = textextract.Extract(ctx, &text, name, bytes.NewReader(data), limits)
-	}
-	isEmpty := strings.TrimSpace(text.content.String()) == ""
+func render(ctx context.Context, name string, data []byte) (file File, err error) {
 	switch {
-	case text.isFull:
+	case len(data) > BytesMax:
+		return File{}, ErrTooLarge
+	case isText(data):
+		text, encoding, replaced := usertext.Convert(data)
+		file.Text = string(text)
+		if replaced > 0 {
+			file.Warning = fmt.Errorf("%d characters are not valid %s", replaced, encoding)
+		}
+	default:
+		limits := textextract.Limits{Unpacked: 4 * BytesMax, Time: time.Minute}
+		document, err := textextract.ReadDocument(ctx, name, bytes.NewReader(data), notice.TextBytesMax, limits)
+		if errors.Is(err, textextract.ErrTooMuchText) {
+			return File{}, notice.ErrTooLarge
+		} else if err != nil {
+			return File{}, err
+		}
+		file = File{Rendering: notice.Render(document), Warning: joinWarnings(document.Unread)}
+	}
+	switch isEmpty := strings.TrimSpace(file.Text) == ""; {
+	case len(file.Text) > notice.TextBytesMax:
 		return File{}, notice.ErrTooLarge
-	case ctx.Err() != nil:
-		return File{}, ctx.Err()
-	case isEmpty && errors.Is(err, textextract.ErrPicture):
+	case isEmpty && errors.Is(file.Warning, textextract.ErrPicture):
 		return File{}, ErrScanned
-	case isEmpty && err != nil:
-		return File{}, fmt.Errorf("the notice cannot be read: %w", err)
+	case isEmpty && file.Warning != nil:
+		return File{}, fmt.Errorf("the notice cannot be read: %w", file.Warning)
 	case isEmpty:
 		return File{}, notice.ErrEmpty
 	}
-	return File{Text: text.content.String(), Warning: err}, nil
+	return file, nil
 }
 
-// limitedText stops an extraction whose text exceeds what a notice may have.
-type limitedText struct {
-	content strings.Builder
-	isFull  bool
-}
-
-func (t *limitedText) Write(p []byte) (int, error) {
-	if t.content.Len()+len(p) > notice.TextBytesMax {
-		t.isFull = true
-		return 0, notice.ErrTooLarge
+func joinWarnings(warnings []error) (joined error) {
+	for i, warning := range warnings {
+		if i == 0 {
+			joined = warning
+		} else {
+			joined = fmt.Errorf("%w; %w", joined, warning)
+		}
 	}
-	return t.content.Write(p)
+	return joined
 }

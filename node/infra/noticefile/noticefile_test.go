@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"encoding/base64"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 
@@ -119,8 +120,36 @@ func TestTheCauseIsNamed(t *testing.T) {
 }
 
 func TestAnUnreadPictureIsReported(t *testing.T) {
-	converted, warning, err := Convert(t.Context(), "notice.docx", []byte(makeWordFile(t, makeWordBody(), true)))
-	if err != nil || warning == nil || !bytes.Contains(converted, []byte("59.41.1.7\t45.33.10.7")) {
-		t.Errorf("%q, %v, %v", converted, warning, err)
+	file, err := Convert(t.Context(), "notice.docx", []byte(makeWordFile(t, makeWordBody(), true)))
+	if err != nil || file.Warning == nil || !strings.Contains(file.Text, "59.41.1.7\t45.33.10.7") {
+		t.Errorf("%+v, %v", file, err)
+	}
+}
+
+func TestASealIsNoUnreadPicture(t *testing.T) {
+	const sealSize, pageWidth = "1512000", "5400000"
+	for size, isReported := range map[string]bool{sealSize: false, pageWidth: true} {
+		drawing := `<w:p><w:r><w:drawing><wp:extent cx="` + size + `" cy="` + sealSize + `"/><pic:pic/></w:drawing></w:r></w:p>`
+		file, err := Read(t.Context(), "notice.docx", []byte(makeWordFile(t, makeWordBody()+drawing, true)), notice.Options{})
+		if err != nil || (file.Warning != nil) != isReported {
+			t.Errorf("a picture %s wide: got %v, %v, want a warning: %t", size, file.Warning, err, isReported)
+		}
+	}
+}
+
+func TestEveryAttachmentIsReadOrNamed(t *testing.T) {
+	part := func(name, content string) string {
+		return "--b\r\nContent-Type: a/b; name=\"" + name + "\"\r\nContent-Transfer-Encoding: base64\r\n\r\n" +
+			base64.StdEncoding.EncodeToString([]byte(content)) + "\r\n"
+	}
+	mail := "From - Fri Jan  8 09:00:00 2027\r\nX-Mozilla-Status2: 0\r\nReceived: from mx ([59.255.3.25])\r\nFrom: a@example.gov.cn\r\n" +
+		"Content-Type: multipart/mixed; boundary=b\r\n\r\n" + part("=?gb2312?B?uL28/i5jZWI=?=", "\x00\x01\x02") +
+		part("list.txt", text) + part("sample.bin", "\x00\x01\x02") + "--b--\r\n"
+	file, err := Read(t.Context(), "notice.eml", []byte(mail), notice.Options{})
+	if err != nil || listTicked(t, mail) != want {
+		t.Fatalf("got %s, %v, want %s", listTicked(t, mail), err, want)
+	}
+	if warning := fmt.Sprint(file.Warning); !strings.Contains(warning, "附件.ceb") || !strings.Contains(warning, "sample.bin") {
+		t.Errorf("got the warning %q, want both attachments that were not read", warning)
 	}
 }

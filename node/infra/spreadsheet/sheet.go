@@ -1,7 +1,6 @@
 // Package spreadsheet writes tables as CSV and XLSX files, for users to open in a spreadsheet program.
 //
-// No cell that it writes is evaluated as a formula. EachRow reads the cells of a workbook, within limits, for callers
-// that search it for text; data imports use package table instead.
+// No cell that it writes is evaluated as a formula. Packages content and table read such files.
 //
 // The package has no shared state.
 package spreadsheet

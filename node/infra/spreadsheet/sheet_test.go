@@ -7,7 +7,9 @@ import (
 	"strings"
 	"testing"
 
+	"fengsui/analyze/document/content"
 	"fengsui/analyze/document/table"
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/document/usertext"
 )
 
@@ -31,6 +33,19 @@ func written(t testing.TB, format string, sheet Table) []byte {
 	return b.Bytes()
 }
 
+func readRows(t *testing.T, file []byte) (rows [][]string, err error) {
+	reader := content.Reader{Budget: &unpack.Budget{Bytes: 1 << 20}, OnBlock: func(block content.Block) error {
+		var cells []string
+		for _, cell := range block.Cells {
+			cells = append(cells, cell.Text.Join(content.Visible))
+		}
+		rows = append(rows, cells)
+		return nil
+	}}
+	err = reader.Read(t.Context(), unpack.Zip, file)
+	return rows, err
+}
+
 func TestWhatIsWrittenIsRead(t *testing.T) {
 	in := csv.NewReader(bytes.NewReader(bytes.TrimPrefix(written(t, CSV, hostile()), []byte(byteOrderMark))))
 	fromCSV, errCSV := in.ReadAll()
@@ -39,7 +54,7 @@ func TestWhatIsWrittenIsRead(t *testing.T) {
 			row[i] = usertext.UnescapeFormula(row[i])
 		}
 	}
-	fromXLSX, errXLSX := rowsOf(written(t, XLSX, hostile()))
+	fromXLSX, errXLSX := readRows(t, written(t, XLSX, hostile()))
 	cells := func(rows [][]string) []string {
 		return slices.DeleteFunc(slices.Concat(rows...), func(cell string) bool { return cell == "" })
 	}

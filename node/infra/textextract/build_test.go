@@ -8,6 +8,8 @@ import (
 	"os"
 	"strings"
 	"testing"
+
+	"fengsui/analyze/document/unpack"
 )
 
 // fixture returns a file of testdata, or with two names a member of an archive there.
@@ -15,11 +17,11 @@ func fixture(t testing.TB, names ...string) string {
 	t.Helper()
 	file, err := os.ReadFile("testdata/" + names[0])
 	if err == nil && len(names) > 1 {
-		err = unpack(file, func(name string, r io.Reader, _ error) {
-			if name == names[1] {
-				file, _ = io.ReadAll(r)
+		for member := range unpack.Walk(unpack.SevenZip, "", file) {
+			if member.Name == names[1] {
+				file, err = io.ReadAll(member.Content)
 			}
-		})
+		}
 	}
 	if err != nil {
 		t.Fatal(err)
@@ -41,7 +43,7 @@ func compoundOf(name, stream string) string {
 	size := max(len(stream), 8*sector)
 	sectors := (size + sector - 1) / sector
 	pad := func(s string, size int, with string) string { return s + strings.Repeat(with, size-len(s)) }
-	header := compoundMagic + "\xa1\xb1\x1a\xe1" + le(16, 0) + le(2, 0x3e) + le(2, 3) + "\xfe\xff" + le(2, 9) +
+	header := unpack.CompoundSignature + "\xa1\xb1\x1a\xe1" + le(16, 0) + le(2, 0x3e) + le(2, 3) + "\xfe\xff" + le(2, 9) +
 		le(12, 6) + le(4, 1) + le(8, 1) + le(4, 4096) +
 		le(4, end) + le(4, 0) + le(4, end) + le(8, 0)
 	chain := le(4, -3) + le(4, end)
@@ -56,6 +58,9 @@ func compoundOf(name, stream string) string {
 		pad(entry("Root Entry", 5, 1, end, 0)+entry(name, 2, none, 2, size), sector, "\x00") +
 		pad(stream, sectors*sector, "\x00")
 }
+
+// Types of the records of a workbook.
+const xlsEnd, xlsPassword, xlsContinue, xlsSharedStrings, xlsSharedLabel, xlsBegin = 0x0a, 0x2f, 0x3c, 0xfc, 0xfd, 0x809
 
 func record(kind int, body string) string { return le(2, kind) + le(2, len(body)) + body }
 

@@ -4,50 +4,52 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/json"
+	"encoding/gob"
 	"errors"
 	"fmt"
-	"hash/crc32"
 	"io"
+	"iter"
 	"os"
 	"path"
 	"strconv"
 	"strings"
 	"time"
 
-	"github.com/bodgit/sevenzip"
-	"github.com/klauspost/compress/zstd"
-	"github.com/nwaples/rardecode/v2"
-	"github.com/richardlehane/mscfb"
-	"github.com/ulikunitz/xz"
 	"golang.org/x/sys/unix"
 
+	"fengsui/analyze/document/pdf"
+	"fengsui/analyze/document/unpack"
 	"fengsui/node/infra/footprint"
 	"fengsui/node/infra/sandbox"
 	"fengsui/node/infra/textextract/scanpage"
 )
 
 // childArg, as the first argument, makes this program run as the sandboxed child. The second argument is the job:
-// unpackJob, or the number of quarter turns by which to rotate an image.
+// unpackJob, pdfJob, or the number of quarter turns by which to rotate an image.
 const (
 	childArg  = "-reader-of-a-document"
 	unpackJob = "unpack"
+	pdfJob    = "pdf"
 )
 
-// childResult is one message from the child: a member of an archive, a stream of a compound file, or a page of an
-// image. Fault is the text of an error, if any. The first message is empty and confirms that the child is sandboxed.
+// childResult is one message from the child: a member of an archive, or a page of a PDF file or of an image. Fault is
+// the text of an error, if any. The first message is empty and confirms that the child is sandboxed.
 type childResult struct {
-	Name  string
-	Data  []byte
-	Page  scanpage.Page
-	Fault string
+	IsMember bool
+	Name     string
+	Data     []byte
+	PDFPage  *pdf.Page
+	Page     scanpage.Page
+	Fault    string
 }
 
-// childErrors lists the errors that the child can report, which are sent as their text.
-func childErrors() []error { return []error{ErrEncrypted, ErrTooLarge, ErrFormat, errDamaged} }
+// listChildErrors returns the errors that the child can report, which are sent as their text.
+func listChildErrors() []error {
+	return []error{unpack.ErrEncrypted, unpack.ErrTooLarge, unpack.ErrFormat, unpack.ErrDamaged}
+}
 
-func (r childResult) faultError() error {
-	for _, known := range childErrors() {
+func (r childResult) findError() error {
+	for _, known := range listChildErrors() {
 		if r.Fault == known.Error() {
 			return known
 		}
@@ -55,22 +57,21 @@ func (r childResult) faultError() error {
 	return nil
 }
 
-func childErrorText(err error) string {
-	sevenZipErr, isSevenZip := errors.AsType[*sevenzip.ReadError](err)
+func describeChildError(err error) string {
 	switch {
 	case err == nil:
 		return ""
-	case errors.Is(err, ErrEncrypted), isSevenZip && sevenZipErr.Encrypted,
-		errors.Is(err, rardecode.ErrArchiveEncrypted),
-		errors.Is(err, rardecode.ErrArchivedFileEncrypted):
-		return ErrEncrypted.Error()
-	case errors.Is(err, ErrTooLarge), errors.Is(err, rardecode.ErrDictionaryTooLarge),
-		errors.Is(err, scanpage.ErrTooLarge):
-		return ErrTooLarge.Error()
+	case errors.Is(err, scanpage.ErrTooLarge):
+		return unpack.ErrTooLarge.Error()
 	case errors.Is(err, scanpage.ErrFormat):
-		return ErrFormat.Error()
+		return unpack.ErrFormat.Error()
 	}
-	return errDamaged.Error()
+	for _, known := range listChildErrors() {
+		if errors.Is(err, known) {
+			return known.Error()
+		}
+	}
+	return unpack.ErrDamaged.Error()
 }
 
 // runInChild runs a job in a sandboxed copy of this program, and calls onResult for every result. It stops at the first
@@ -94,9 +95,9 @@ func runInChild(ctx context.Context, job string, data []byte, onResult func(chil
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
-	messages := json.NewDecoder(out)
+	messages := gob.NewDecoder(out)
 	// The first, empty message confirms that the child is sandboxed.
-	if messages.Decode(&childResult{}) != nil {
+	if messages.Decode(new(childResult)) != nil {
 		err = ErrNoTool
 	}
 	for err == nil {
@@ -121,7 +122,7 @@ func RunIfChild() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
 	}
-	out := json.NewEncoder(os.Stdout)
+	out := gob.NewEncoder(os.Stdout)
 	send := func(result childResult) {
 		if out.Encode(result) != nil {
 			unix.Exit(1) // the parent has stopped reading
@@ -136,7 +137,7 @@ func RunIfChild() {
 		err = runChildJob(os.Args[2], data, send)
 	}
 	if err != nil {
-		send(childResult{Fault: childErrorText(err)})
+		send(childResult{Fault: describeChildError(err)})
 	}
 	unix.Exit(0)
 }
@@ -144,104 +145,54 @@ func RunIfChild() {
 func runChildJob(job string, data []byte, send func(childResult)) (err error) {
 	defer func() {
 		if recover() != nil {
-			err = errDamaged
+			err = unpack.ErrDamaged
 		}
 	}()
-	if turns, parseErr := strconv.Atoi(job); parseErr == nil {
-		return scanpage.Each(data, turns, func(result scanpage.Page) { send(childResult{Page: result}) })
-	}
-	return unpack(data, func(name string, r io.Reader, err error) {
-		result := childResult{Name: decodeName(name)}
-		if err == nil {
-			result.Data, err = readAllLimited(r)
+	sendMember := func(member unpack.Member) {
+		result := childResult{IsMember: true, Name: member.Name}
+		if member.Err == nil {
+			result.Data, member.Err = unpack.ReadAll(member.Content)
 		}
-		result.Fault = childErrorText(err)
+		result.Fault = describeChildError(member.Err)
 		send(result)
-	})
-}
-
-// unpack calls onMember for each file in a compound file (the container of older Office documents), a 7z archive or a
-// RAR archive. For an xz or zstd stream, it calls onMember once, with an empty name.
-func unpack(data []byte, onMember func(name string, r io.Reader, err error)) error {
-	const dictionaryMax = 256 << 20
-	in := bytes.NewReader(data)
-	switch {
-	case hasPrefix(data, compoundMagic):
-		c, err := mscfb.New(in)
-		if err != nil {
-			return err
-		}
-		// The first entry is the root storage.
-		for _, f := range c.File[1:] {
-			if !f.FileInfo().IsDir() {
-				onMember(path.Join(strings.Join(f.Path, "/"), f.Name), f, nil)
-			}
-		}
-	case hasPrefix(data, "7z"):
-		z, err := sevenzip.NewReader(in, in.Size())
-		if err != nil {
-			return err
-		}
-		// Look for the ID of the AES coder in the 7z header. If the header is compressed, the library detects the
-		// encryption itself.
-		//
-		// The header is at the end of the file. Its offset, counted from byte 32, is stored as a 64-bit number at byte
-		// 12. Only the low 32 bits are read here, so the high 32 bits, at byte 16, must be zero.
-		const aes = "\x24\x06\xf1\x07\x01"
-		encrypted := containsAny(sliceFrom(data, 32+u32(data, 12)), aes) && u32(data, 16) == 0
-		for _, f := range z.File {
-			r, err := f.Open()
-			if encrypted {
-				onMember(f.Name, nil, ErrEncrypted)
-			} else {
-				onMember(f.Name, &crcReader{Reader: r, want: f.CRC32}, err)
-			}
-			if err == nil {
-				_ = r.Close() // opened read-only
-			}
-		}
-	case hasPrefix(data, "Rar!"):
-		return unpackRAR(in, dictionaryMax, onMember)
-	case hasPrefix(data, "\xfd7zXZ"):
-		r, err := xz.NewReader(in)
-		onMember("", r, err)
-	default:
-		r, err := zstd.NewReader(in, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxWindow(dictionaryMax))
-		onMember("", r, err)
 	}
-	return nil
-}
-
-func unpackRAR(in *bytes.Reader, dictionaryMax int64, onMember func(string, io.Reader, error)) error {
-	r, err := rardecode.NewReader(in, rardecode.MaxDictionarySize(dictionaryMax))
+	switch job {
+	case pdfJob:
+		return pdf.Read(context.Background(), data, func(page pdf.Page) { send(childResult{PDFPage: &page}) }, sendMember)
+	case unpackJob:
+		for member := range unpack.Walk(unpack.Detect(data), "", data) {
+			sendMember(member)
+		}
+		return nil
+	}
+	turns, err := strconv.Atoi(job)
 	if err != nil {
 		return err
 	}
-	for members := 0; ; members++ {
-		h, err := r.Next()
-		// An archive that ends before its first member is an error.
-		if errors.Is(err, io.EOF) && members > 0 {
+	return scanpage.Each(data, turns, func(result scanpage.Page) { send(childResult{Page: result}) })
+}
+
+// walkInChild is like [unpack.Walk]. Of a member that fails, it first yields the part that could be unpacked.
+func (e *extraction) walkInChild(ctx context.Context, name string, data []byte) iter.Seq[unpack.Member] {
+	errStopped := context.Canceled
+	return func(yield func(unpack.Member) bool) {
+		err := runInChild(ctx, unpackJob, data, func(result childResult) error {
+			if len(result.Data) > 0 {
+				content := bytes.NewReader(result.Data)
+				goesOn := yield(unpack.Member{Name: cmp.Or(result.Name, strings.TrimSuffix(name, path.Ext(name))), Content: content})
+				// The child has unpacked the whole member, whether or not it was read.
+				e.budget.Bytes -= int64(content.Len())
+				if !goesOn {
+					return errStopped
+				}
+			}
+			if result.Fault != "" && !yield(unpack.Member{Name: result.Name, Err: result.findError()}) {
+				return errStopped
+			}
 			return nil
+		})
+		if err != nil && !errors.Is(err, errStopped) && ctx.Err() == nil {
+			yield(unpack.Member{Err: err})
 		}
-		if err != nil {
-			return err
-		}
-		onMember(h.Name, r, nil)
 	}
-}
-
-// crcReader verifies the checksum of a member of a 7z archive, which the library does not do. An encrypted but
-// uncompressed member would otherwise look like an ordinary binary file. If want is zero, nothing is verified.
-type crcReader struct {
-	io.Reader
-	want, sum uint32
-}
-
-func (c *crcReader) Read(p []byte) (int, error) {
-	n, err := c.Reader.Read(p)
-	c.sum = crc32.Update(c.sum, crc32.IEEETable, p[:n])
-	if errors.Is(err, io.EOF) && c.want != 0 && c.sum != c.want {
-		err = errDamaged
-	}
-	return n, err
 }

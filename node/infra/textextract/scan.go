@@ -12,6 +12,8 @@ import (
 	"strings"
 	"unicode/utf8"
 
+	"fengsui/analyze/document/content"
+	"fengsui/analyze/document/unpack"
 	"fengsui/node/infra/textextract/scanpage"
 )
 
@@ -33,22 +35,16 @@ func (r ocrResult) isLegible() bool {
 // minTextCharacters is the number of characters from which the result of OCR counts as text instead of noise.
 const minTextCharacters = 30
 
-// readImage runs OCR on an image, which may have several pages, and writes the text. An illegible page is retried
-// sideways and upside down. readImage returns ErrIllegible if a page stays illegible or has a misread identity card
-// number. Each page counts once against e.scansLeft, the number of pages that this extraction may still scan.
-//
-// The last parameter is the nesting depth that every formatReader receives. An image has no nested files, so it is
-// unused.
-func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstErr error) {
-	if e.skipsPictures {
-		return ErrPicture
-	}
+// addPicture runs OCR on an image, which may have several pages, and writes the text. An illegible page is retried
+// sideways and upside down. It returns ErrIllegible if a page stays illegible or has a misread identity card
+// number. Each page counts once against v.scansLeft, the number of pages that this extraction may still scan.
+func (v *textView) addPicture(ctx context.Context, data []byte, _ content.Frame) (firstErr error) {
 	// An image that occurs more than once is read only the first time.
 	sum := sha256.Sum256(data)
-	if e.scanned[sum] {
+	if v.scanned[sum] {
 		return nil
 	}
-	e.scanned[sum] = true
+	v.scanned[sum] = true
 	var bestByPage []ocrResult // the best result so far for each page
 	// Try the image upright, then turned to either side, and finally upside down.
 	for _, quarterTurns := range []int{0, 1, 3, 2} {
@@ -59,7 +55,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 		err := runInChild(ctx, strconv.Itoa(quarterTurns), data, func(result childResult) error {
 			// Fault is the text of an error in the child process.
 			if result.Fault != "" {
-				return result.faultError()
+				return result.findError()
 			}
 			page++
 			if quarterTurns == 0 {
@@ -70,8 +66,8 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 				return nil
 			}
 			if quarterTurns == 0 {
-				e.scansLeft--
-				if e.scansLeft < 0 {
+				v.scansLeft--
+				if v.scansLeft < 0 {
 					return errTooManyScans
 				}
 			}
@@ -86,9 +82,9 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 			return err
 		})
 		// the child process cannot decode the image, but tesseract may
-		if errors.Is(err, ErrFormat) && len(bestByPage) == 0 {
-			e.scansLeft--
-			if e.scansLeft < 0 {
+		if errors.Is(err, unpack.ErrFormat) && len(bestByPage) == 0 {
+			v.scansLeft--
+			if v.scansLeft < 0 {
 				return errTooManyScans
 			}
 			r, err := recognise(ctx, scanpage.Page{Image: data})
@@ -106,7 +102,7 @@ func (e *extraction) readImage(ctx context.Context, data []byte, _ int) (firstEr
 		}
 	}
 	for _, r := range bestByPage {
-		firstErr = cmp.Or(firstErr, e.write(r.text))
+		firstErr = cmp.Or(firstErr, v.write(r.text))
 		if !r.isLegible() || r.misread > 0 {
 			firstErr = cmp.Or(firstErr, ErrIllegible)
 		}

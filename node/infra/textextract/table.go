@@ -2,7 +2,6 @@ package textextract
 
 import (
 	"bytes"
-	"context"
 	"strings"
 
 	"fengsui/analyze/personal"
@@ -90,56 +89,4 @@ func joinInCells(text []byte) []byte {
 		}
 		return cell
 	})
-}
-
-// textBuilder collects the text of a word processor's document: paragraphs, and tables whose cells hold paragraphs.
-// pending is the unfinished paragraph or cell, and done is everything before it.
-type textBuilder struct {
-	done, pending strings.Builder
-}
-
-func (b *textBuilder) add(text string) { b.pending.WriteString(text) }
-
-func (b *textBuilder) endParagraph(inCell bool) {
-	b.pending.WriteByte('\n')
-	if !inCell {
-		b.done.WriteString(b.pending.String())
-		b.pending.Reset()
-	}
-}
-
-func (b *textBuilder) endCell() {
-	b.done.WriteString(cellText(b.pending.String()) + "\t")
-	b.pending.Reset()
-}
-
-func (b *textBuilder) endRow() { b.endParagraph(false) }
-
-func (b *textBuilder) String() string { return b.done.String() + b.pending.String() + "\n" }
-
-// sheetWriter writes the rows of a spreadsheet.
-type sheetWriter struct {
-	*extraction
-	width int // rows are padded to this many cells, so that they match their heading
-}
-
-// writeRow writes one row as a line of tab-separated cells. It calls charge to deduct the row's size from the
-// extraction's budget of bytes, and fails if that budget is exhausted.
-func (s *sheetWriter) writeRow(ctx context.Context, cells []string) error {
-	s.width = max(s.width, len(cells))
-	var row strings.Builder
-	for i, cell := range cells {
-		if err := s.charge(ctx, len(cell)); err != nil { // count each use, since a shared string may fill every cell
-			return err
-		}
-		if i > 0 {
-			row.WriteByte('\t')
-		}
-		row.WriteString(cellText(cell))
-	}
-	// The tabs also count against the extraction's budget of bytes.
-	if err := s.charge(ctx, s.width); err != nil {
-		return err
-	}
-	return s.write(row.String() + strings.Repeat("\t", s.width-len(cells)) + "\n")
 }

@@ -1,7 +1,6 @@
 package textextract
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"image"
@@ -14,6 +13,7 @@ import (
 
 	"golang.org/x/text/encoding/simplifiedchinese"
 
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/personal"
 	"fengsui/analyze/personal/personaltest"
 	"fengsui/internal/testenv"
@@ -161,26 +161,7 @@ func TestAnErrorNamesItsMemberAndNobodysNumber(t *testing.T) {
 }
 
 func TestTimeIsLimited(t *testing.T) {
-	if _, err := read(t, fixture(t, "office.7z"), Limits{Time: -time.Second}); !errors.Is(err, ErrTooLarge) {
+	if _, err := read(t, fixture(t, "office.7z"), Limits{Time: -time.Second}); !errors.Is(err, unpack.ErrTooLarge) {
 		t.Error(err)
 	}
-}
-
-// FuzzStreams reaches the parsers that FuzzExtract would have to build a container for.
-func FuzzStreams(f *testing.F) {
-	f.Setenv("PATH", "")
-	streams := storage{}
-	_ = unpack([]byte(fixture(f, "office.7z", "table.doc")), func(name string, r io.Reader, _ error) {
-		streams[name], _ = io.ReadAll(r)
-	})
-	f.Add(streams["WordDocument"], streams["1Table"])
-	f.Add([]byte(splitWorkbook()), []byte(wrappedOFD))
-	f.Fuzz(func(t *testing.T, a, b []byte) {
-		x := extraction{out: io.Discard, bytesLeft: unpackedInTests, scanned: map[[32]byte]bool{}}
-		_ = errors.Join(x.readDOC(t.Context(), storage{"worddocument": a, "1table": b}, 0),
-			x.readXLS(t.Context(), a, 0), x.readPPT(t.Context(), a, 0), x.readOFD(t.Context(), b, 0))
-		if _, file := unwrapNativeFile(a); !bytes.Contains(a, file) {
-			t.Error("a file was made up")
-		}
-	})
 }

@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/encoding/simplifiedchinese"
 	"golang.org/x/text/encoding/unicode"
 
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/personal"
 	"fengsui/internal/testenv"
 	"fengsui/node/infra/printdoc"
@@ -78,7 +79,7 @@ func examples(t testing.TB) []example {
 	old, _ := simplifiedchinese.GB18030.NewEncoder().String(table)
 	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().String(table)
 	nested := table
-	for range depthMax + 1 {
+	for range unpack.MaxDepth + 1 {
 		nested = zipped(t, 0, "a.zip", nested)
 	}
 	return []example{
@@ -107,8 +108,8 @@ func examples(t testing.TB) []example {
 			_, err := io.WriteString(archive, old)
 			return errors.Join(err, archive.Close(), packed.Close())
 		}), nil},
-		{"encrypted ZIP", zipped(t, 1, "a", table), ErrEncrypted},
-		{"encrypted DOCX", compoundOf("EncryptedPackage", "x"), ErrEncrypted},
+		{"encrypted ZIP", zipped(t, 1, "a", table), unpack.ErrEncrypted},
+		{"encrypted DOCX", compoundOf("EncryptedPackage", "x"), unpack.ErrEncrypted},
 		{"UTF-16 without its mark", wide[2:], nil},
 		{"OFD with a wrapped cell", zipped(t, 0, "OFD.xml", "<OFD/>", "Doc_0/Content.xml", wrappedOFD), nil},
 		{
@@ -162,35 +163,35 @@ func examples(t testing.TB) []example {
 		{"RAR", storedRAR(table), nil},
 		{"zstd after a skippable frame", "\x50\x2a\x4d\x18\x00\x00\x00\x00" + string(zstd.EncodeTo(nil, []byte(table))), nil},
 		{"blank lines before a ZIP", "\r\n\r\n" + printed(t, "docx"), nil},
-		{"encrypted DOC", compoundOf("WordDocument", "\xec\xa5\xc1\x00\x00\x00\x00\x00\x00\x00\x00\x01"), ErrEncrypted},
+		{"encrypted DOC", compoundOf("WordDocument", "\xec\xa5\xc1\x00\x00\x00\x00\x00\x00\x00\x00\x01"), unpack.ErrEncrypted},
 		{
 			"encrypted XLS",
 			compoundOf("Workbook", record(xlsBegin, le(16, 0x600))+record(xlsPassword, "")),
-			ErrEncrypted,
+			unpack.ErrEncrypted,
 		},
-		{"encrypted OpenDocument", zipped(t, 0, "META-INF/manifest.xml", "<m:encryption-data/>"), ErrEncrypted},
-		{"a DOC without its pieces", compoundOf("WordDocument", "\xec\xa5\xc1\x00"), errDamaged},
+		{"encrypted OpenDocument", zipped(t, 0, "META-INF/manifest.xml", "<m:encryption-data/>"), unpack.ErrEncrypted},
+		{"a DOC without its pieces", compoundOf("WordDocument", "\xec\xa5\xc1\x00"), unpack.ErrDamaged},
 		{
 			"an XLS cut short",
 			compoundOf("Workbook", strings.TrimSuffix(splitWorkbook(), record(xlsEnd, ""))+"\x01"),
-			errDamaged,
+			unpack.ErrDamaged,
 		},
 		{"a tar.gz with a wrong checksum", tarGzWithWrongChecksum(t, table), gzip.ErrChecksum},
-		{"an RTF cut short", `{\rtf1 a`, errDamaged},
-		{"a part cut short", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml", "<d><p>"), errDamaged},
-		{"a picture cut short", "\x89PNG\r\n\x1a\n", errDamaged},
-		{"a table pasted as a picture", `{\rtf1{\pict\emfblip ` + strings.Repeat("01", metafileMin) + `}}`, ErrFormat},
-		{"XLSB", zipped(t, 0, "[Content_Types].xml", "<a/>", "xl/workbook.bin", "\x00"), ErrFormat},
+		{"an RTF cut short", `{\rtf1 a`, unpack.ErrDamaged},
+		{"a part cut short", zipped(t, 0, "[Content_Types].xml", "<a/>", "word/document.xml", "<d><p>"), unpack.ErrDamaged},
+		{"a picture cut short", "\x89PNG\r\n\x1a\n", unpack.ErrDamaged},
+		{"a table pasted as a picture", `{\rtf1{\pict\emfblip ` + strings.Repeat("01", 4<<10) + `}}`, unpack.ErrFormat},
+		{"XLSB", zipped(t, 0, "[Content_Types].xml", "<a/>", "xl/workbook.bin", "\x00"), unpack.ErrFormat},
 		{
 			"what a leak guard has encrypted",
 			zipped(t, 0, "名单.xlsx", strings.Repeat("\x02\x9c\x11\xe7", 200)),
-			ErrFormat,
+			unpack.ErrFormat,
 		},
-		{"a later volume of an archive", fixture(t, "office.7z")[2000:], ErrFormat},
-		{"CAB", "MSCF\x00\x00\x00\x00", ErrFormat},
-		{"bomb", zipped(t, 0, "a", strings.Repeat("a", 1<<20)), ErrTooLarge},
-		{"nested", nested, ErrTooLarge},
-		{"RAR cut short", "Rar!\x1a\x07\x00", errDamaged},
+		{"a later volume of an archive", fixture(t, "office.7z")[2000:], unpack.ErrFormat},
+		{"CAB", "MSCF\x00\x00\x00\x00", unpack.ErrFormat},
+		{"bomb", zipped(t, 0, "a", strings.Repeat("a", 1<<20)), unpack.ErrTooLarge},
+		{"nested", nested, unpack.ErrTooLarge},
+		{"RAR cut short", "Rar!\x1a\x07\x00", unpack.ErrDamaged},
 		{"cut short", printed(t, "docx")[:500], zip.ErrFormat},
 		{"program", "\x7fELF\x00", ErrNoText},
 	}
@@ -215,7 +216,7 @@ func TestFormatsThatAreReadHere(t *testing.T) {
 		example{file: strings.Repeat("-- dump\n", chunkSize/8+9) + examples(t)[0].file}.try)
 	t.Run("XLS", example{file: fixture(t, "old.xls")}.try)
 	t.Run("RTF", example{file: `{\rtf1\ansi ID card: ` + identity + `\par}`}.try)
-	t.Run("encrypted 7z", example{file: fixture(t, "encrypted.7z"), err: ErrEncrypted}.try)
+	t.Run("encrypted 7z", example{file: fixture(t, "encrypted.7z"), err: unpack.ErrEncrypted}.try)
 }
 
 // The files of testdata were made by qpdf, Pillow, xlwt, 7-Zip and LibreOffice. Their people are invented.
@@ -225,8 +226,8 @@ func TestFormatsThatOtherProgramsRead(t *testing.T) {
 		t.Skip("it starts processes")
 	}
 	t.Run("PDF", example{file: printed(t, "pdf")}.try)
-	t.Run("PDF cut short", example{file: strings.Split(printed(t, "pdf"), "startxref")[0], err: errDamaged}.try)
-	for name, want := range map[string]error{"scanned.pdf": nil, "encrypted.pdf": ErrEncrypted} {
+	t.Run("PDF cut short", example{file: strings.Split(printed(t, "pdf"), "startxref")[0], err: unpack.ErrDamaged}.try)
+	for name, want := range map[string]error{"scanned.pdf": nil, "encrypted.pdf": unpack.ErrEncrypted} {
 		t.Run(name, example{name, fixture(t, name), want}.try)
 	}
 }
@@ -262,4 +263,10 @@ func tarGzWithWrongChecksum(t testing.TB, content string) string {
 	const trailerBytes = 8
 	packed.Bytes()[packed.Len()-trailerBytes] ^= 1
 	return packed.String()
+}
+
+func TestAnOutlookMessageIsRecognised(t *testing.T) {
+	if _, err := read(t, compoundOf("__properties_version1.0", ""), Limits{}); err != nil {
+		t.Error(err)
+	}
 }

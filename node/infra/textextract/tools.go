@@ -12,6 +12,7 @@ import (
 
 	"golang.org/x/sys/unix"
 
+	"fengsui/analyze/document/unpack"
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/infra/footprint"
 	"fengsui/node/infra/sandbox"
@@ -19,9 +20,6 @@ import (
 
 // inputPath is where a tool finds the file. The file is in memory, so no document is copied to disk.
 const inputPath = "/proc/self/fd/0"
-
-// outputPath is for a tool that can only write to a named file.
-const outputPath = "/proc/self/fd/1"
 
 // lostContent matches the messages that poppler prints when it skips part of a file but still succeeds.
 var lostContent = lazyregexp.New(
@@ -42,16 +40,12 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	if _, err := file.WriteAt(data, 0); err != nil {
 		return nil, err
 	}
-	out := cappedBuffer{limit: inMemoryMax}
+	out := cappedBuffer{limit: unpack.MaxFileBytes}
 	stderr := cappedBuffer{limit: 4096}
 	cmd.Stdin = file
 	cmd.Stderr = &stderr
 	cmd.Env = append(cmd.Env, "OMP_THREAD_LIMIT=1", "LC_ALL=C.UTF-8")
 	stdout, err := cmd.StdoutPipe()
-	// StdoutPipe has set cmd.Stdout to the pipe's write end.
-	if pipe, ok := cmd.Stdout.(*os.File); ok {
-		err = pipe.Chmod(0o622) // the child runs as another user, and reopens the pipe as outputPath
-	}
 	var wait func() error
 	if err == nil {
 		wait, err = footprint.Start(cmd)
@@ -68,17 +62,17 @@ func runTool(ctx context.Context, data []byte, program string, args ...string) (
 	err = wait()
 	switch message := strings.ToLower(string(stderr.data)); { // the tools' exit codes do not identify the error
 	case strings.Contains(message, "incorrect password") || strings.Contains(message, "is encrypted"):
-		err = ErrEncrypted
+		err = unpack.ErrEncrypted
 	case strings.Contains(message, "failed loading language") || strings.Contains(message, "missing language pack"):
 		err = fmt.Errorf("%w: %s lacks its files for Chinese", ErrNoTool, program)
 	case len(out.data) == out.limit:
-		err = ErrTooLarge
+		err = unpack.ErrTooLarge
 	case strings.HasPrefix(message, "confine "): // the sandbox could not start the tool
 		err = fmt.Errorf("%w: %.200s", ErrNoTool, strings.TrimSpace(message))
 	case cmd.ProcessState != nil && !cmd.ProcessState.Exited(): // killed by a signal, as when it exceeds a limit
 		err = errResourceLimit
 	case err != nil, lostContent.MatchString(message):
-		err = errDamaged
+		err = unpack.ErrDamaged
 	}
 	return out.data, cmp.Or(context.Cause(ctx), err)
 }

@@ -11,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/table"
 	"fengsui/analyze/document/usertext"
 	"fengsui/analyze/intel/flat"
 	"fengsui/internal/netrange"
@@ -110,14 +111,16 @@ func splitEntries(text string) (texts []string) {
 
 func (e *entries) readFile(file api.PolicyFile, r *OrderRequest) error {
 	// The conversion has a time limit of its own.
-	text, warning, err := noticefile.Convert(context.Background(), file.Name, file.Content)
+	converted, err := noticefile.Convert(context.Background(), file.Name, file.Content)
 	if err != nil {
 		return err
 	}
-	if warning != nil {
-		e.notices = append(e.notices, file.Name+": "+warning.Error())
+	text := file.Content
+	if converted != nil {
+		text = []byte(converted.Text)
+		e.nameOmissions(file.Name, converted)
 	}
-	if len(r.Columns) == 0 && usertext.CheckIsText(text) == nil {
+	if len(r.Columns) == 0 && !table.IsWorkbook(text) && usertext.CheckIsText(text) == nil {
 		if decoded, _, _ := usertext.Convert(text); flat.IsNotice(string(usertext.NormalizeLineEnds(decoded))) {
 			return e.readNotice(file.Name, string(decoded))
 		}

@@ -9,6 +9,7 @@ import (
 	"fengsui/analyze/intel/notice"
 	"fengsui/analyze/intel/threat"
 	"fengsui/internal/netrange"
+	"fengsui/node/infra/noticefile"
 	"fengsui/node/site/policy"
 	"fengsui/node/site/policy/listfile"
 )
@@ -54,6 +55,22 @@ func (e *entries) readNotice(name, text string) error {
 		return errors.New("the notice names no hostile address")
 	}
 	return nil
+}
+
+// nameOmissions says what of a document is not in its text.
+func (e *entries) nameOmissions(name string, file *noticefile.File) {
+	if file.Warning != nil {
+		e.notices = append(e.notices, name+": "+file.Warning.Error())
+	}
+	for i, c := range file.Withheld {
+		position := name + ": " + listfile.Line(c.Line)
+		omission := fmt.Errorf("%.80q is not blocked: %w", c.Value, errors.New(c.Reason.English()))
+		if c.Reason.IsDoubt() && listPrefixes(c) != nil {
+			e.refuse(position, omission)
+		} else if i < maxNoticeRemarks {
+			e.notices = append(e.notices, position+": "+omission.Error())
+		}
+	}
 }
 
 // listPrefixes returns the addresses of a candidate. A port or a path is dropped, since a block holds for all of them.

@@ -45,7 +45,8 @@ const (
 	SkipFooter  = "footer"  // a total, a note or a signature
 	SkipSheet   = "sheet"   // a sheet with rows but without known headings
 	SkipHidden  = "hidden"  // a hidden sheet with rows
-	SkipMore    = "more"    // further titles, headings and footers, which are not listed
+	SkipStruck  = "struck"
+	SkipMore    = "more" // further titles, headings and footers, which are not listed
 )
 
 // Summary describes how a file was read.
@@ -69,7 +70,7 @@ type Column struct {
 type Skip struct {
 	Sheet string `json:"sheet,omitempty"`
 	Row   int    `json:"row,omitempty"`
-	Code  string `json:"code" enum:"title,heading,footer,sheet,hidden,more"`
+	Code  string `json:"code" enum:"title,heading,footer,sheet,hidden,struck,more"`
 	Text  string `json:"text,omitempty" doc:"how it begins"`
 }
 
@@ -98,6 +99,8 @@ func (s Summary) Notes() (lines []string) {
 			lines = append(lines, fmt.Sprintf("sheet %q was left out: it is hidden", k.Sheet))
 		case SkipMore:
 			lines = append(lines, "further titles, headings and notes were skipped")
+		case SkipStruck:
+			lines = append(lines, fmt.Sprintf("%s: %q is struck through, and was left out", Place(k.Sheet, k.Row), k.Text))
 		default:
 			reason := map[string]string{
 				SkipTitle:   "it stands above the headings",

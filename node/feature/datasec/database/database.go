@@ -21,8 +21,8 @@ import (
 	mssql "github.com/microsoft/go-mssqldb"
 
 	"fengsui/analyze/dataclass"
-	"fengsui/analyze/personal"
 	"fengsui/capture/logs/sqltable"
+	"fengsui/internal/charset"
 )
 
 // Reasons why a table was not read. The server's message is not passed on, because it may quote a value.
@@ -186,8 +186,7 @@ func (db *DB) Sample(ctx context.Context, t Table) (columns []dataclass.Column, 
 		err := rows.Scan(scanTargets...)
 		for i, cell := range cells {
 			cell = cell[:min(len(cell), valueBytesMax)]
-			// Guess the value's character encoding, and convert the value to UTF-8.
-			if text, err := personal.Encoding(cell).NewDecoder().Bytes(cell); err == nil && len(text) > 0 {
+			if text, _, _ := charset.Decode(cell, ""); len(text) > 0 {
 				columns[i].Values = append(columns[i].Values, string(text))
 				sampledBytes += len(text)
 			}

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/personal"
 	"fengsui/analyze/webpage"
 	"fengsui/internal/lazyregexp"
@@ -355,7 +356,7 @@ var errPageInstead = errors.New("the server answers with a page, such as a login
 // readFile counts the personal data, such as ID and phone numbers, in the received part of a file. leakCounts is "" if
 // the file has none, or only a few phone numbers.
 func (c Checker) readFile(ctx context.Context, extension string, answer *fetch.Answer) (leakCounts string, err error) {
-	if textextract.IsMedia(answer.Body) {
+	if unpack.Detect(answer.Body) == unpack.Media {
 		return "", nil
 	}
 	// Only a limited number of attachments are parsed at the same time, so wait for a free slot.
@@ -389,5 +390,5 @@ func isPage(a *fetch.Answer) bool {
 		return false
 	}
 	declaredHTML := strings.HasPrefix(a.Header.Get("Content-Type"), "text/html")
-	return textextract.IsPage(a.Body) || (declaredHTML && textextract.IsText(a.Body))
+	return unpack.Detect(a.Body) == unpack.Page || (declaredHTML && unpack.Detect(a.Body) == unpack.Text)
 }

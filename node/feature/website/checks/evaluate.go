@@ -5,10 +5,10 @@ import (
 	"slices"
 	"time"
 
+	"fengsui/analyze/document/unpack"
 	"fengsui/analyze/personal"
 	"fengsui/analyze/webpage"
 	"fengsui/node/feature/website/browser"
-	"fengsui/node/infra/textextract"
 )
 
 // Evaluation is the result of checking a URL once, without a baseline (a known-good version to compare with). Each of
@@ -30,8 +30,8 @@ func (c Checker) Evaluate(ctx context.Context) Evaluation {
 	view := c.Read(ctx, answer) // the parsed page, with the signs that were found in it
 	result := Evaluation{URL: webpage.Clip(answer.URL.String()), Title: view.Page.Title, Verdict: "clean"}
 	// A URL that serves a document is checked as an attachment. Otherwise, if a server answered, run the page checks.
-	isDocument := answer.Status/100 == 2 && !isPage(answer) && !textextract.IsText(answer.Body) &&
-		!textextract.IsMedia(answer.Body)
+	isDocument := answer.Status/100 == 2 && !isPage(answer) && unpack.Detect(answer.Body) != unpack.Text &&
+		unpack.Detect(answer.Body) != unpack.Media
 	if isDocument {
 		var file Attachment
 		c.readAttachment(ctx, &file, c.getFile(ctx, answer.URL))

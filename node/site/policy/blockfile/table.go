@@ -24,8 +24,6 @@ const (
 
 // Patterns for the words in a status column.
 var (
-	liftedStatusWords = lazyregexp.New(`(?i)解[封禁除]|白名单|加白|放行|误报|[勿不][要予需用]?[封阻拦]|无需|暂不|忽略|^(?:持续|继续)?(?:观察|监控|关注)$|` +
-		`失效|过期|撤销|取消|unblock|allow|permit|whitelist|expired|lifted`)
 	// retractionWords matches words that withdraw a block. It is applied to columns other than the status too, so it
 	// omits words that may describe how a device reacted to the attack, such as 放行 ("allowed").
 	retractionWords = lazyregexp.New(
@@ -85,14 +83,7 @@ func fields() []table.Field {
 			Aliases: append(addressHeadings("目的", "目标", "destination", "dest", "dst", "target"), "dst", "dip",
 				"target"),
 		},
-		{
-			Name: "status",
-			ZH:   "状态",
-			Aliases: []string{
-				"封禁状态", "处置状态", "处置", "处置方式", "处置措施", "处置建议", "处置结果", "处置情况",
-				"处理情况", "处理结果", "处理状态", "封禁情况", "当前状态", "动作", "操作", "action",
-			},
-		},
+		table.NewStatusField(),
 		{Name: "blocked", ZH: "是否封禁", Aliases: []string{"是否封堵", "是否阻断", "是否需要封禁"}},
 		{
 			Name: "until",
@@ -220,6 +211,9 @@ func (l *listBuilder) checkUnambiguous(t *table.Table) error {
 	}
 	// Check the rows that are not part of the table, such as titles above the headings.
 	for _, skip := range t.Summary.Skipped {
+		if skip.Code == table.SkipStruck {
+			continue
+		}
 		text := normalizeLine(skip.Text)
 		// A row that holds only addresses is data, not a title, and must not be skipped silently.
 		if parsed, err := parseLine(text); err == nil && parsed.addressCount > 0 && len(parsed.words) == 0 {
@@ -304,9 +298,9 @@ func (l *listBuilder) skipReason(row table.Row, field string) string {
 		return "it has no address to block"
 	case field != "address" && (doNotBlockWords.MatchString(row.Sheet) || sheetOfVictims):
 		return "the name of its sheet says that it is not to be blocked"
-	// The status says that the block was lifted. A status with 未 ("not yet"), such as 未解封 ("not yet unblocked"), says
-	// the opposite.
-	case liftedStatusWords.MatchString(status) && !strings.Contains(status, "未"):
+	case row.IsHidden(field):
+		return "it is hidden"
+	case table.IsLifted(status):
 		return fmt.Sprintf("its status is %.20q", status)
 	case slices.Contains([]string{"否", "no", "n", "false", "0", "×"}, blocked):
 		return fmt.Sprintf("it is marked %q for blocking", blocked)

@@ -125,7 +125,7 @@ func convert(format listfile.Format, r *api.PolicyRequest) (out Unpacked, err er
 	converted, err := format.Read(files, r.Columns)
 	out.ImportReport = converted.Report
 	out.Table = converted.Table
-	isOfficeDocument := func(f rulefile.File) bool { return rulefile.IsOOXMLOrODF(f.Content) }
+	isOfficeDocument := func(f rulefile.File) bool { return table.IsDocument(f.Content) }
 	switch {
 	case err != nil && r.Force && !slices.ContainsFunc(files, isOfficeDocument):
 		// Conversion failed, but the request is forced, and all files are text rather than office documents. Pass the

@@ -79,7 +79,7 @@ func (f Format) Read(files []rulefile.File, columns table.Mapping) (Result, erro
 	r := &Reading{Format: f, Columns: columns}
 	for _, file := range files {
 		s := Source{Name: file.Name, Content: file.Content}
-		if !rulefile.IsOOXMLOrODF(file.Content) {
+		if !table.IsDocument(file.Content) {
 			text, _, err := usertext.Decode(file.Content)
 			if err != nil {
 				return Result{}, fmt.Errorf("%s: %w", file.Name, err)
@@ -172,6 +172,11 @@ func (r *Reading) onlySheet(content []byte) ([]byte, error) {
 	// The scan leaves out hidden sheets. Whole is false if one of them has rows.
 	if !summary.Whole() {
 		r.Skip("", "a hidden sheet")
+	}
+	for _, skip := range summary.Skipped {
+		if skip.Code == table.SkipStruck {
+			r.Skip(table.Place("", skip.Row), "%.40q is struck through", skip.Text)
+		}
 	}
 	return workbook.Text(), nil
 }

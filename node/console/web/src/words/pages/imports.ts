@@ -39,6 +39,7 @@ export default {
       footer: ['合计、备注或落款', 'total, note or signature'],
       sheet: ['工作表“{sheet}”未读取：没有可识别的表头', 'Sheet “{sheet}” was skipped: no recognised headers'],
       hidden: ['工作表“{sheet}”未读取：它是隐藏的', 'Sheet “{sheet}” was skipped: it is hidden'],
+      struck: ['已划去的内容', 'struck through'],
       more: ['其余的未列出', 'Others not shown'],
     },
     more: ['另有 {n} 条未列出', '{n} more not shown'],

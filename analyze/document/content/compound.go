@@ -1,91 +1,109 @@
-package textextract
+package content
 
 import (
 	"bytes"
 	"cmp"
 	"compress/flate"
-	"context"
+	"fmt"
 	"maps"
-	"path"
 	"slices"
 	"strings"
 
 	"golang.org/x/text/encoding/charmap"
 
+	"fengsui/analyze/document/unpack"
+	"fengsui/internal/charset"
 	"fengsui/internal/strutil"
 )
 
-// storage holds the streams of one folder of a compound file, by lower-case name.
-type storage map[string][]byte
+// ErrDrawing is the error of a [File] that is a picture in a format without a reader.
+var ErrDrawing = fmt.Errorf("%w: it contains a vector image or an embedded object", unpack.ErrFormat)
 
-// readCompound reads an OLE compound file, the container of DOC, XLS, PPT and the WPS formats. Each embedded object is
-// a separate storage. depth is the number of archives or documents that enclose the file.
-//
-// The container is unpacked in a sandboxed child process, which passes back each stream together with any error in
-// reading it. trimStart removes white space and a byte order mark before the file's signature.
-func (e *extraction) readCompound(ctx context.Context, data []byte, depth int) (firstErr error) {
-	storages := map[string]storage{".": {}}
-	err := runInChild(ctx, unpackJob, trimStart(data), func(stream childResult) error {
-		dir := path.Dir(stream.Name)
-		firstErr = cmp.Or(firstErr, stream.faultError())
-		if storages[dir] == nil {
-			storages[dir] = storage{}
-		}
-		storages[dir][strings.ToLower(path.Base(stream.Name))] = stream.Data
-		// charge deducts bytes from the budget for unpacked data, and fails when the budget is exhausted. memberCost is
-		// the fixed overhead charged for a file in an archive; a stream is charged a sixteenth of it.
-		return e.charge(ctx, len(stream.Data)+len(stream.Name)+memberCost/16)
-	})
-	firstErr = cmp.Or(firstErr, err)
+// readCompound reads the container of DOC, XLS, PPT, the formats of WPS, and Outlook's messages. Each embedded object is
+// a storage of its own.
+func (b *builder) readCompound(data []byte) error {
+	storages, firstErr := unpack.ReadCompound(data)
+	b.charge(len(data))
 	for _, dir := range slices.Sorted(maps.Keys(storages)) {
-		known, err := e.readStorage(ctx, storages[dir], depth)
-		// An embedded OLE object has a CompObj stream, which names its class.
-		_, hasCompObj := storages[dir]["compobj"]
-		// Unknown content is an error in the root storage, and in an object that is embedded in a Word (ObjectPool) or
-		// Excel (MBD) file.
 		isRoot := dir == "."
-		isEmbeddedObject := hasCompObj && (strings.HasPrefix(dir, "ObjectPool/") || strings.HasPrefix(dir, "MBD"))
-		if !known && (isRoot || isEmbeddedObject) {
-			err = ErrFormat
+		if !isRoot && b.OnFile == nil || !b.charge(MaxColumns) {
+			continue
 		}
-		if !isRoot {
-			err = memberError(dir, err)
+		isKnown, err := b.readStorage(storages[dir])
+		b.finish()
+		// An object that is embedded in a Word or Excel file has a stream that names its class.
+		_, hasClass := storages[dir]["compobj"]
+		if !isKnown && (isRoot || hasClass && strutil.HasAnyPrefix(dir, "ObjectPool/", "MBD")) {
+			err = unpack.ErrFormat
 		}
-		firstErr = cmp.Or(firstErr, err)
+		if err != nil && !isRoot {
+			b.addMember(unpack.Member{Name: dir, Err: err})
+		} else {
+			firstErr = cmp.Or(firstErr, err)
+		}
 	}
 	return firstErr
 }
 
-// readStorage identifies the document in a storage by the names of its streams, and reads it. known is false if the
-// content is not recognized. Equations and ActiveX controls count as known, but are not read.
-func (e *extraction) readStorage(ctx context.Context, s storage, depth int) (known bool, err error) {
+// readStorage tells the document by the names of its streams. Equations and controls are known, but are not read.
+func (b *builder) readStorage(s unpack.Storage) (isKnown bool, err error) {
+	const encryptedPresentation = 0xf3d1c4df
 	has := func(name string) bool { _, ok := s[name]; return ok }
 	switch {
-	// The number is the header token of an encrypted presentation. u32 and u16 read a little-endian number at an
-	// offset, and tolerate a stream that is missing or too short.
-	case has("encryptedpackage"), has("encryptedsummary"), u32(s["current user"], 12) == 0xf3d1c4df:
-		err = ErrEncrypted
+	case has("encryptedpackage"), has("encryptedsummary"), u32(s["current user"], 12) == encryptedPresentation:
+		err = unpack.ErrEncrypted
 	case has("worddocument"):
-		err = e.readDOC(ctx, s, depth)
+		err = b.readDOC(s)
 	case has("workbook"):
-		err = e.readXLS(ctx, s["workbook"], depth)
+		err = b.readXLS(s["workbook"])
 	case has("book"):
-		err = e.readXLS(ctx, s["book"], depth)
+		err = b.readXLS(s["book"])
 	case has("powerpoint document"):
-		err = cmp.Or(e.readPPT(ctx, s["powerpoint document"], depth), e.readDrawings(ctx, s["pictures"], depth))
-	case has(propertyStream):
-		err = e.readOutlookItem(ctx, s, depth)
+		err = cmp.Or(b.readPPT(s["powerpoint document"]), b.readDrawings(s["pictures"]))
+	case has("__properties_version1.0"):
+		err = b.readOutlookItem(s)
 	case has("package"), has("package_stream"):
-		err = e.readMember(ctx, "", bytes.NewReader(slices.Concat(s["package"], s["package_stream"])), depth)
+		b.addFile("", bytes.NewReader(slices.Concat(s["package"], s["package_stream"])))
 	case has("ole10native"):
 		name, file := unwrapNativeFile(s["ole10native"])
-		err = e.readMember(ctx, name, bytes.NewReader(file), depth)
-	case hasPrefix(s["contents"], "%PDF-"):
-		err = e.readMember(ctx, "", bytes.NewReader(s["contents"]), depth)
+		b.addAttachment(name, file)
+	case bytes.HasPrefix(s["contents"], []byte("%PDF-")):
+		b.addFile("", bytes.NewReader(s["contents"]))
 	default:
 		return has("equation native") || has("ocxname"), nil
 	}
 	return true, err
+}
+
+func (b *builder) addAttachment(name string, data []byte) {
+	if b.OnFile != nil && b.isGoingOn() {
+		b.OnFile(File{Member: unpack.Member{Name: charset.DecodeString(name), Content: bytes.NewReader(data)}, IsAttachment: true})
+	}
+}
+
+// readOutlookItem reads a message or an attachment ([MS-OXMSG] 2.1.3). A stream is named after its property and type.
+func (b *builder) readOutlookItem(s unpack.Storage) error {
+	const prefix, subject, body, attachmentName = "__substg1.0_", "0037", "1000", "3707"
+	const htmlBody, rtfBody, attachment = prefix + "10130102", prefix + "10090102", prefix + "37010102"
+	readText := func(property string) string {
+		text := cmp.Or(strutil.DecodeUTF16LE(s[prefix+property+"001f"]), charset.DecodeString(string(s[prefix+property+"001e"])))
+		return strings.TrimRight(text, "\x00")
+	}
+	b.addText(readText(subject), Visible)
+	b.endFilledParagraph()
+	switch text := readText(body); {
+	case s[attachment] != nil:
+		b.addAttachment(readText(attachmentName), s[attachment])
+	case s[htmlBody] != nil: // Only this form shows tables and struck text.
+		b.addText(text, Markup)
+		b.endFilledParagraph()
+		return b.readHTML(s[htmlBody])
+	case text != "":
+		b.addText(text, Visible)
+	case s[rtfBody] != nil:
+		return unpack.ErrFormat
+	}
+	return nil
 }
 
 // unwrapNativeFile extracts a file that was embedded in a document. The stream begins with a 4-byte size and a 2-byte
@@ -106,9 +124,8 @@ func unwrapNativeFile(stream []byte) (name string, file []byte) {
 
 // readPPT reads the text records and embedded objects of a presentation ([MS-PPT] 2.3.1). A container is a record whose
 // body consists of further records, which are read too.
-func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (firstErr error) {
+func (b *builder) readPPT(stream []byte) (firstErr error) {
 	const container, wideText, narrowText, embeddedObject = 0xf, 0x0fa0, 0x0fa8, 0x1011
-	var text textBuilder
 	// Each record has an 8-byte header: version and instance (2 bytes), type (2) and length (4). Version 0xf marks a
 	// container.
 	for at := 0; at+8 <= len(stream); at += 8 {
@@ -121,20 +138,19 @@ func (e *extraction) readPPT(ctx context.Context, stream []byte, depth int) (fir
 		instance := u16(stream, at) >> 4
 		switch {
 		case !complete:
-			firstErr = errDamaged
+			firstErr = unpack.ErrDamaged
 		case kind == wideText, kind == narrowText:
-			// cellText puts the record's text on one line.
-			text.add(cellText(decodeOfficeText(body, kind == wideText)) + "\n")
+			b.addText(strings.NewReplacer("\r", "\n", "\v", "\n").Replace(decodeOfficeText(body, kind == wideText)), Visible)
+			b.endParagraph()
 		// Instance 1 is a compressed object. Skip its 4-byte size and the 2-byte zlib header.
 		case kind == embeddedObject && instance == 1:
-			firstErr = cmp.Or(firstErr,
-				e.readMember(ctx, "", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))), depth))
+			b.addFile("", flate.NewReader(bytes.NewReader(sliceFrom(body, 6))))
 		case kind == embeddedObject:
-			firstErr = cmp.Or(firstErr, e.readMember(ctx, "", bytes.NewReader(body), depth))
+			b.addFile("", bytes.NewReader(body))
 		}
 		at += len(body)
 	}
-	return cmp.Or(e.write(text.String()), firstErr)
+	return firstErr
 }
 
 // decodeOfficeText decodes either form of text in Office files: UTF-16, or one byte per character.
@@ -164,8 +180,8 @@ var (
 
 // readDrawings reads the images in a stream. It searches for their headers ([MS-ODRAW] 2.2.23), because the surrounding
 // structures differ between formats.
-func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int) (firstErr error) {
-	for at := 0; at+8 < len(stream) && e.bytesLeft >= 0; at++ {
+func (b *builder) readDrawings(stream []byte) error {
+	for at := 0; at+8 < len(stream) && b.OnFile != nil && b.err == nil; at++ {
 		// An image record has version 0 in its low four bits, and a type of the form 0xf0xx.
 		if stream[at+3] != 0xf0 || stream[at]&0xf != 0 {
 			continue
@@ -180,11 +196,11 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 			continue // not a valid record, so search on from the next byte
 		case slices.Contains(readableImageKinds, kind):
 			// A one-byte tag precedes the image. The same placeholder name is used for all of these formats.
-			firstErr = cmp.Or(firstErr, e.readMember(ctx, "picture.jpg", bytes.NewReader(sliceFrom(data, 1)), depth))
+			b.addFile("picture.jpg", bytes.NewReader(sliceFrom(data, 1)))
 		case slices.Contains(unsupportedImageKinds, kind):
 			// The image may be compressed, so also consider the size that its header declares.
 			if max(u32(data, 0), len(data)) >= metafileMin {
-				firstErr = cmp.Or(firstErr, errUnsupportedImage)
+				b.addMember(unpack.Member{Err: ErrDrawing})
 			}
 		default:
 			continue // not an image record, so search on from the next byte
@@ -192,5 +208,30 @@ func (e *extraction) readDrawings(ctx context.Context, stream []byte, depth int)
 		// Skip the 8-byte header and the body. The loop adds the last byte.
 		at += 7 + len(body)
 	}
-	return cmp.Or(firstErr, e.charge(ctx, 0)) // charging nothing checks that budget and time remain
+	return b.err
 }
+
+// sliceFrom returns data[at:], or nil if at is out of range.
+func sliceFrom(data []byte, at int) []byte {
+	if at < 0 || at > len(data) {
+		return nil
+	}
+	return data[at:]
+}
+
+// sliceAt returns up to size bytes at an offset, and reports whether all of them exist.
+func sliceAt(data []byte, at, size int) ([]byte, bool) {
+	data = sliceFrom(data, at)
+	return data[:max(0, min(size, len(data)))], size >= 0 && size <= len(data)
+}
+
+// u16 and u32 read little-endian numbers, which are 0 beyond the end of data.
+func u16(data []byte, at int) int {
+	data = sliceFrom(data, at)
+	if len(data) < 2 {
+		return 0
+	}
+	return int(data[0]) | int(data[1])<<8
+}
+
+func u32(data []byte, at int) int { return u16(data, at) | u16(data, at+2)<<16 }
