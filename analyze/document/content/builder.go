@@ -250,8 +250,8 @@ func (b *builder) endRow() {
 		}
 		t.number++
 		b.emit(Block{Table: t.Table, Cells: t.cells, Number: t.number})
+		t.above, t.cells = t.cells, nil
 	}
-	t.above, t.cells = t.cells, nil
 	t.isInCell, t.isLayout = false, false
 }
 

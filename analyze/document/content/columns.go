@@ -32,14 +32,18 @@ func addColumns(columns []column, line textLine) ([]column, bool) {
 
 var listMark = lazyregexp.New(`^\s*(?:[（(]?[\d一二三四五六七八九十a-z]{1,3}[.、)）．]|[^\pL\d]{1,2}|.{1,12}[:：])\s*$`)
 
-// countCells leaves out the number of an item and a label, which a tab sets apart from their text.
+var footnoteMark = lazyregexp.New(`^\s*\d{1,2}\s*$`)
+
+// countCells leaves out the number of an item or a footnote, and a label, which a tab sets apart from their text.
 func countCells(line textLine) int {
 	if len(line) < 2 {
 		return len(line)
 	}
 	var first textBuffer
 	line[:1].addTo(&first)
-	if listMark.MatchString(first.take().Join(Visible, Doubtful, Struck, Raised)) {
+	mark := first.take().Join(Visible, Doubtful, Struck, Raised)
+	isFootnote := len(line) == 2 && isSentenceEnd(line) && footnoteMark.MatchString(mark)
+	if isFootnote || listMark.MatchString(mark) {
 		return len(line) - 1
 	}
 	return len(line)
@@ -57,6 +61,8 @@ func findColumnTable(lines []textLine, floor, at int) (table *pageTable, start, 
 		a, b := line.findTallest(), neighbour.findTallest()
 		wider, fits := addColumns(columns, line)
 		fits = fits && max(a.baseline-b.baseline, b.baseline-a.baseline) < maxLineDistance*min(a.size, b.size)
+		// A footnote begins at the margin, to the left of the first column.
+		fits = fits && (len(line) != 2 || !isSentenceEnd(line) || len(wider) == len(columns) && wider[0].left == columns[0].left)
 		if fits {
 			columns = wider
 		}
@@ -91,8 +97,13 @@ func findColumnTable(lines []textLine, floor, at int) (table *pageTable, start, 
 	for _, c := range columns {
 		table.edges = append(table.edges, c.left)
 	}
-	fillColumnTexts(rows)
+	table.fillTexts()
 	return table, start, end
+}
+
+func isSentenceEnd(line textLine) bool {
+	glyphs := line[len(line)-1].glyphs
+	return glyphs[len(glyphs)-1].Text == "。"
 }
 
 // isSameCell reports whether a fragment lies so closely above the next that both may be in one cell, around its centre.
@@ -127,36 +138,40 @@ func splitRows(fragments []*fragment, columns []column) (rows [][]*pageCell) {
 	return rows
 }
 
-// fillColumnTexts doubts what positions alone cannot tell.
-func fillColumnTexts(rows [][]*pageCell) {
+// fillTexts doubts what positions alone cannot tell.
+func (t *pageTable) fillTexts() {
+	rows := t.rows
 	// A cell of several lines shows that the table was drawn cell by cell. Otherwise a row may be the rest of the one above.
 	isByCell := false
 	for _, cell := range slices.Concat(rows...) {
 		cell.fillText()
 		isByCell = isByCell || len(groupLines(cell.fragments)) > 1
 	}
-	// Headings that leave a column out are merged, and nothing shows which columns they cover. A table that goes on from
-	// the previous page has none.
-	hasUnclearHeadings := countFilled(rows[0]) < len(rows[0]) && !hasValues(rows[0])
-	for r, row := range rows {
-		if r > 0 && !isByCell && 2*countFilled(row) <= countFilled(rows[r-1]) {
-			doubtContinuation(rows[r-1], row)
+	for r := 1; r < len(rows) && !isByCell; r++ {
+		if 2*countFilled(rows[r]) <= countFilled(rows[r-1]) {
+			doubtContinuation(rows[r-1], rows[r])
 		}
-		for i := 0; hasUnclearHeadings && i < len(row); i++ {
-			row[i].Text = row[i].Text.restate(Doubtful)
-		}
+	}
+	// Headings that leave a column out are merged, and nothing shows which columns they cover.
+	if countFilled(rows[0]) < len(rows[0]) && !hasValues(rows[0]) {
+		t.doubtAll()
 	}
 }
 
-// doubtLastRow marks the cells that may go on on the next page, and reports whether there are any.
-func (t *pageTable) doubtLastRow() (mayGoOn bool) {
+func (t *pageTable) doubtAll() {
+	t.isUnclear = true
+	for _, cell := range slices.Concat(t.rows...) {
+		cell.Text = cell.Text.restate(Doubtful)
+	}
+}
+
+// doubtLastRow marks the cells that may go on on the next page.
+func (t *pageTable) doubtLastRow() {
 	for _, cell := range t.rows[len(t.rows)-1] {
-		if cell.mayGoOn && hasValues([]*pageCell{cell}) {
+		if cell.mayGoOn {
 			cell.Text = cell.Text.restate(Doubtful)
-			mayGoOn = true
 		}
 	}
-	return mayGoOn
 }
 
 // doubtContinuation marks the words at which a cell of a row may go on in the row below.

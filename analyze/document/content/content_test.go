@@ -94,6 +94,7 @@ func listSamples(t testing.TB) []sample {
 		{"merged cells in Word", makeWordFile(t, `<tbl><tr><tc><tcPr><vMerge val="restart"/></tcPr><p><r><t>a</t></r></p></tc>
 			<tc><tcPr><gridSpan val="2"/></tcPr><p><r><t>b</t></r></p></tc></tr>
 			<tr><tc><tcPr><vMerge/></tcPr><p/></tc><tc><p/></tc><tc><p><r><t>c</t></r></p></tc></tr></tbl>`), "a|b|\n^a||c"},
+		{"merged cells of a page", "<table><tr><td rowspan=2>a</td><td>b</td></tr><tr><td>c</td></tr></table>", "a|b\n^a|c"},
 		{
 			"a table within a page's frame", `<html><table><tr><td>menu<td><table><tr><td rowspan=2>a<td>b<tr><td>c</table>end</table>`,
 			"menu\na|b\n^a|c\nend",

@@ -41,18 +41,27 @@ type layout struct {
 	blocks []Block
 	table  *pageTable
 	after  []Block
+	// endsWithLabel is set if the last line, apart from footnotes and page numbers, is no sentence.
+	endsWithLabel bool
 }
 
 func (l *layout) addPage(items []pageItem) {
-	const maxHeaderLines = 2
+	// A page's header, its number or its footnotes may stand between the parts of a table.
+	const maxHeaderLines, maxFooterLines, maxRestLines = 2, 12, 16
+	if len(l.after) > maxFooterLines {
+		l.endTable()
+	}
 	first := slices.IndexFunc(items, func(item pageItem) bool { return item.table != nil })
-	goesOn := l.table != nil && first >= 0 && first <= maxHeaderLines && hasSameColumns(l.table, items[first].table)
-	// Only a page's number or its footnotes can stand between the parts, and they are smaller or few.
-	const maxFooterLines = 12
-	goesOn = goesOn && len(l.after) <= maxFooterLines
-	// Without borders, the rest of a row that the page has cut looks like some lines of text.
-	const maxLinesBelowCut, maxRestLines = 3, 8
-	mayBeCut := l.table != nil && l.table.isBorderless && len(l.after) <= maxLinesBelowCut && (!goesOn || first > 0) && l.table.doubtLastRow()
+	hasTableAtTop := l.table != nil && first >= 0 && first <= maxRestLines
+	goesOn := hasTableAtTop && first <= maxHeaderLines && hasSameColumns(l.table, items[first].table)
+	// Without borders, the rest of a table may look like some lines of text, or like a table with other columns.
+	isInRest := l.table != nil && l.table.isBorderless && !slices.ContainsFunc(l.after, isSentence) && (!goesOn || first > 0)
+	isLost := hasTableAtTop && !goesOn && !slices.ContainsFunc(l.after, isSentence) && !isHeadingRow(items[first].table.rows[0])
+	if isInRest || isLost {
+		l.table.doubtLastRow()
+	}
+	// Headings that the previous page has left alone look like short lines.
+	lacksHeadings := first == 0 && l.endsWithLabel && !isHeadingRow(items[first].table.rows[0])
 	for i, item := range items {
 		switch {
 		case item.table == nil:
@@ -61,21 +70,40 @@ func (l *layout) addPage(items []pageItem) {
 				text.add("\f", Visible)
 			}
 			item.line.addTo(&text)
-			line := text.take()
-			if mayBeCut && i < maxRestLines && !strings.ContainsAny(line.Join(Visible), "，。：") {
-				line = line.restate(Doubtful)
+			line := Block{Text: text.take()}
+			isInRest = isInRest && !isSentence(line)
+			if isInRest {
+				line.Text = line.Text.restate(Doubtful)
 			}
-			l.after = append(l.after, Block{Text: line})
+			l.after = append(l.after, line)
+			if shown := line.Text.Join(Visible, Doubtful, Raised); !footnoteStart.MatchString(shown) && !pageNumber.MatchString(shown) {
+				l.endsWithLabel = !isSentence(line)
+			}
 		case i == first && goesOn:
 			l.continueTable(item.table, first > 0)
+			isInRest = false
 		default:
+			if i == first && (isLost || lacksHeadings) || isInRest && !isHeadingRow(item.table.rows[0]) {
+				item.table.doubtAll()
+			}
 			l.endTable()
-			l.table = item.table
+			l.table, l.endsWithLabel = item.table, false
 		}
 	}
 	if first < 0 {
 		l.endTable()
 	}
+}
+
+var (
+	footnoteStart = lazyregexp.New(`^\s*[\d①-⑳*]{1,2}\s*[\p{Han}A-Za-z]`)
+	pageNumber    = lazyregexp.New(`^[\s\d/—–\-第页共]*$`)
+)
+
+// isSentence reports whether a line is prose or a heading of the text, and no footnote.
+func isSentence(line Block) bool {
+	text := line.Text.Join(Visible, Doubtful, Raised)
+	return strings.ContainsAny(text, "，。：、") && !footnoteStart.MatchString(text)
 }
 
 // hasSameColumns allows for columns without borders, whose edges move with their text.
@@ -84,29 +112,67 @@ func hasSameColumns(a, b *pageTable) bool {
 	return slices.EqualFunc(a.edges, b.edges, func(x, y float64) bool { return math.Abs(x-y) < tolerance })
 }
 
-// continueTable joins the part of a table on the next page, unless lines above it may head another table.
+// continueTable joins the part of a table on the next page. If a heading of the text may stand between the parts, they
+// keep their order, and the second gets the headings of the first.
 func (l *layout) continueTable(next *pageTable, hasLinesAbove bool) {
 	isSame := func(a, b *pageCell) bool { return slices.Equal(a.Text, b.Text) }
 	repeated := 0
 	for repeated < min(len(next.rows)-1, len(l.table.rows)) && slices.EqualFunc(next.rows[repeated], l.table.rows[repeated], isSame) {
 		repeated++
 	}
-	last, rest := l.table.rows[len(l.table.rows)-1], next.rows[repeated]
-	// The rest of a row that the page has cut lacks the cells that had already ended.
-	if countFilled(rest) < countFilled(last) {
-		doubtContinuation(last, rest)
-	}
-	if hasLinesAbove || len(l.after) > 0 && !hasValues(next.rows[0]) {
-		// A heading may stand between the parts, so the order stays. The table's own headings are repeated below it.
-		head := l.table.rows[:min(len(l.table.rows), 1)]
+	if repeated == 0 && isHeadingRow(next.rows[0]) && countFilled(next.rows[0]) == len(next.rows[0]) && !l.table.isCutBefore(next.rows[0]) {
 		l.endTable()
-		if repeated == 0 && !hasValues(head[0]) && hasValues(next.rows[0]) {
-			next.rows = slices.Concat(head, next.rows)
-		}
 		l.table = next
 		return
 	}
-	l.table.rows = append(l.table.rows, next.rows[repeated:]...)
+	next.rows = next.rows[repeated:]
+	if l.table.isUnclear {
+		next.doubtAll()
+	}
+	if last := l.table.rows[len(l.table.rows)-1]; l.table.isCutBefore(next.rows[0]) {
+		l.table.extendLastRow(next.rows[0])
+		next.rows = next.rows[1:]
+	} else if countFilled(next.rows[0]) < countFilled(last) {
+		doubtContinuation(last, next.rows[0])
+	}
+	if !hasLinesAbove && !slices.ContainsFunc(l.after, isSentence) {
+		l.table.rows = append(l.table.rows, next.rows...)
+		return
+	}
+	const maxHeadingRows = 2
+	count := 0
+	for count < min(maxHeadingRows, len(l.table.rows)) && isHeadingRow(l.table.rows[count]) {
+		count++
+	}
+	next.rows = slices.Concat(l.table.rows[:count], next.rows)
+	l.endTable()
+	if len(next.rows) > 0 {
+		l.table = next
+	}
+}
+
+func isHeadingRow(row []*pageCell) bool { return countFilled(row) > 1 && !hasValues(row) }
+
+// isCutBefore reports whether a row of the next page is the rest of the table's last row. That lacks the cells which had
+// already ended.
+func (t *pageTable) isCutBefore(rest []*pageCell) bool {
+	last := t.rows[len(t.rows)-1]
+	for i, cell := range rest {
+		hasEnded := len(last[i].fragments) > 0 && !last[i].mayGoOn
+		if len(cell.fragments) > 0 && hasEnded {
+			return false
+		}
+	}
+	return countFilled(rest) < len(rest) || countFilled(last) < len(last)
+}
+
+func (t *pageTable) extendLastRow(rest []*pageCell) {
+	for i, cell := range t.rows[len(t.rows)-1] {
+		if len(rest[i].fragments) > 0 {
+			cell.Text = slices.Concat(cell.Text, Text{{"\n", Wrap}}, rest[i].Text)
+			cell.fragments, cell.mayGoOn = rest[i].fragments, rest[i].mayGoOn
+		}
+	}
 }
 
 var dottedValue = lazyregexp.New(`\w\.\w|\w{12}`)

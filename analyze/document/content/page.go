@@ -239,4 +239,5 @@ type pageTable struct {
 	edges []float64 // of its columns
 
 	isBorderless bool
+	isUnclear    bool // Its headings do not show what its columns hold.
 }

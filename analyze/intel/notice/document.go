@@ -30,8 +30,12 @@ func Render(document content.Document) Rendering {
 	var table *content.Table
 	for blocks := document.Blocks; len(blocks) > 0; blocks = blocks[1:] {
 		block := blocks[0]
+		// The blank line keeps the last cell of a table apart from what follows, such as the number of a footnote.
+		if block.Table != table && table != nil {
+			r.addLine("")
+		}
 		if block.Table != table && block.Table != nil {
-			r.beginTable(block.Table, table != nil)
+			r.beginTable(block.Table)
 		}
 		table = block.Table
 		switch {
@@ -80,10 +84,7 @@ func (r *renderer) addLine(line string) {
 }
 
 // beginTable writes the name of a sheet, if that says whose values it holds.
-func (r *renderer) beginTable(table *content.Table, followsTable bool) {
-	if followsTable {
-		r.addLine("")
-	}
+func (r *renderer) beginTable(table *content.Table) {
 	if table.IsSheet && !table.IsHidden && readWording(table.Name).last != noRole {
 		r.addLine("# " + table.Name)
 	}
@@ -168,10 +169,14 @@ func (r *renderer) renderText(text content.Text, lineBreak string) string {
 	if lineBreak != "\n" {
 		line = r.joinCellLines(line)
 	}
-	if text.Has(content.Doubtful) {
-		return r.cutValues(line)
+	switch {
+	case !text.Has(content.Doubtful):
+		return line
+	case lineBreak == "\n":
+		// The mark keeps the part of a value at the end of the line from being joined to the next line.
+		return r.cutValues(line) + "…"
 	}
-	return line
+	return r.cutValues(line)
 }
 
 // findWrittenValues returns a text in its normal form, with the values in that.

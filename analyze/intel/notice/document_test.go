@@ -93,3 +93,25 @@ func TestAStatusHoldsForItsWholeRow(t *testing.T) {
 		},
 	})
 }
+
+func TestAValueEndsWithItsTableOrItsDoubtfulLine(t *testing.T) {
+	table := &content.Table{}
+	makeRow := func(a, b string) content.Block {
+		return content.Block{Table: table, Cells: []content.Cell{{Text: parseText(a)}, {Text: parseText(b)}}}
+	}
+	makeDoubtful := func(line string) content.Block {
+		return content.Block{Text: content.Text{{Text: line, State: content.Doubtful}}}
+	}
+	document := content.Document{Blocks: []content.Block{
+		makeRow("状态", "攻击IP"), makeRow("待封禁", "45.33.10.2"),
+		{Text: parseText("1截至发文时仍然活跃。")},
+		makeDoubtful("某县财政局 待封禁 59.168."), makeDoubtful("208.24"),
+	}}
+	reading, err := Render(document).Read(t.Context(), Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if len(reading.Candidates) != 1 || reading.Candidates[0].Value != "45.33.10.2" {
+		t.Errorf("got %+v, want only 45.33.10.2", reading.Candidates)
+	}
+}

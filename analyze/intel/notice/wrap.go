@@ -76,7 +76,7 @@ func (b lineBreak) findHalves(after string) (h halves, ok bool) {
 	}
 	h.lastWord = b.before[start:]
 	h.nextWord = after[:countLeading(keepHead(after, valueBytesMax), isValueByte)]
-	if h.lastWord == "" || h.nextWord == "" || isRow(b.previous.text) && isRow(after) {
+	if h.lastWord == "" || h.nextWord == "" || isRow(b.previous.text) && (isRow(after) || b.isAfterBlank) {
 		return h, false
 	}
 	text := restoreSigns(h.lastWord + h.nextWord)
