@@ -41,7 +41,8 @@ var rooms = []room{
 	{"internal/examined", nil, "the readers of files and of machines earn their verdicts in one way"},
 	{"internal/specimentest", nil, "tests of every level build harmless samples with it"},
 	{"internal/lazyregexp", nil, "every level has regular expressions"},
-	{"internal/strutil", nil, "every level searches and decodes text"},
+	{"internal/strutil", nil, "every level searches text"},
+	{"internal/charset", nil, "every level decodes text"},
 	{"internal/timeutil", nil, "every level compares and stores times"},
 	{"internal/ctxsync", nil, "every level has locks that are held during long work"},
 	{"internal/descriptors", nil, "every level has listeners and files, which share the limit of the process"},
@@ -111,7 +112,7 @@ var rooms = []room{
 
 // leaves import nothing of the project, and every package may use them.
 var leaves = []string{
-	"internal/bilingual", "internal/chinatime", "internal/ctxsync", "internal/lazyregexp", "internal/netrange",
+	"internal/bilingual", "internal/charset", "internal/chinatime", "internal/ctxsync", "internal/lazyregexp", "internal/netrange",
 	"internal/descriptors", "internal/examined", "internal/strutil", "internal/timeutil",
 }
 

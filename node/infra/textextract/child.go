@@ -4,7 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
-	"encoding/gob"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
@@ -95,7 +95,7 @@ func runInChild(ctx context.Context, job string, data []byte, onResult func(chil
 	if err != nil {
 		return cmp.Or(context.Cause(ctx), fmt.Errorf("%w: %w", ErrNoTool, err))
 	}
-	messages := gob.NewDecoder(out)
+	messages := json.NewDecoder(out)
 	// The first, empty message confirms that the child is sandboxed.
 	if messages.Decode(new(childResult)) != nil {
 		err = ErrNoTool
@@ -122,7 +122,7 @@ func RunIfChild() {
 	if len(os.Args) != 3 || os.Args[1] != childArg {
 		return
 	}
-	out := gob.NewEncoder(os.Stdout)
+	out := json.NewEncoder(os.Stdout)
 	send := func(result childResult) {
 		if out.Encode(result) != nil {
 			unix.Exit(1) // the parent has stopped reading
