@@ -140,6 +140,11 @@ func (e *entries) readFile(file api.PolicyFile, r *OrderRequest) error {
 			e.notices = append(e.notices, file.Name+": "+note)
 		}
 	}
+	if result.Table != nil {
+		for _, note := range result.Table.Notes() {
+			e.notices = append(e.notices, file.Name+": "+note)
+		}
+	}
 	for number, line := range listfile.Lines(result.Body) {
 		position := file.Name
 		if result.Report == nil { // a converted file has other lines

@@ -47,6 +47,20 @@ func formatEventExcelXML() string {
 		"</Table></Worksheet></Workbook>"
 }
 
+// formatEventSheet writes LibreOffice's own format, because its imports of the others lose the line through a cell.
+func formatEventSheet() string {
+	const space = "urn:oasis:names:tc:opendocument:xmlns:"
+	const cell = ` office:value-type="string"><text:p>%s</text:p></table:table-cell>`
+	rows := formatEventTable("<table:table-row>%s</table:table-row>", "<table:table-cell"+cell, `<table:table-cell table:style-name="s"`+cell)
+	return `<?xml version="1.0" encoding="UTF-8"?><office:document xmlns:office="` + space + `office:1.0" xmlns:table="` + space +
+		`table:1.0" xmlns:text="` + space + `text:1.0" xmlns:style="` + space + `style:1.0" office:version="1.3" ` +
+		`office:mimetype="application/vnd.oasis.opendocument.spreadsheet"><office:automatic-styles>` +
+		`<style:style style:name="s" style:family="table-cell"><style:text-properties style:text-line-through-style="solid" ` +
+		`style:text-line-through-type="single"/></style:style></office:automatic-styles>` +
+		`<office:body><office:spreadsheet><table:table table:name="S">` + rows +
+		`</table:table></office:spreadsheet></office:body></office:document>`
+}
+
 func checkEventBlocks(t *testing.T, name string, file []byte) {
 	t.Helper()
 	read, err := readEntries(&OrderRequest{Files: []api.PolicyFile{{Name: name, Content: file}}})
@@ -80,8 +94,8 @@ func TestOneTableGivesTheSameBlocksAsOfficeSavesIt(t *testing.T) {
 		text, filter string
 		formats      []string
 	}{
-		"sheet.xml": {formatEventExcelXML(), "MS Excel 2003 XML Orcus", []string{"xlsx", "xls", "ods"}},
-		"page.html": {formatEventPage(), "HTML (StarWriter)", []string{"docx", "doc"}},
+		"sheet.fods": {formatEventSheet(), "OpenDocument Spreadsheet Flat XML", []string{"xlsx", "xls", "ods"}},
+		"page.html":  {formatEventPage(), "HTML (StarWriter)", []string{"docx", "doc"}},
 	} {
 		path := filepath.Join(dir, source)
 		if err := os.WriteFile(path, []byte(c.text), 0o600); err != nil {
