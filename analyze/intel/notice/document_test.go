@@ -94,6 +94,13 @@ func TestAStatusHoldsForItsWholeRow(t *testing.T) {
 	})
 }
 
+func TestATimeAtTheStartOfARowIsNoLabel(t *testing.T) {
+	checkReadings(t, [][2]string{
+		{`"时间","攻击源IP","目的IP"` + "\n" + `"2027-01-08 10:00","45.33.10.1","59.255.1.8"`, "45.33.10.1 59.255.1.8=victim"},
+		{"时间,攻击源IP,目的IP\n上午10:00,45.33.10.1,59.255.1.8", "45.33.10.1 59.255.1.8=victim"},
+	})
+}
+
 func TestAValueEndsWithItsTableOrItsDoubtfulLine(t *testing.T) {
 	table := &content.Table{}
 	makeRow := func(a, b string) content.Block {

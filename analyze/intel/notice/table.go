@@ -157,12 +157,15 @@ func (t table) hasVictims() bool {
 	})
 }
 
+// leadingClock matches a text whose first colon is that of a time of day.
+var leadingClock = lazyregexp.New(`^[^:]*\b\d\d?:\d\d(?:[^\d.]|$)`)
+
 // findColumns returns the heading of each value of a row, or nil if the row does not fit the table.
 func (t table) findColumns(text string, values []value) []wording {
 	if t.delimiter == "" || !strings.Contains(text, t.delimiter) {
 		return nil
 	}
-	isField := isKeyed(text) && values[0].start > strings.Index(text, ":") && !isDigit(text[0])
+	isField := isKeyed(text) && values[0].start > strings.Index(text, ":") && !isDigit(text[0]) && !leadingClock.MatchString(text)
 	if !t.isExact() && (isField || strings.Contains(text, "。")) {
 		return nil
 	}
