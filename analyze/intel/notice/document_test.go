@@ -91,6 +91,7 @@ func TestAStatusHoldsForItsWholeRow(t *testing.T) {
 			"处置建议,恶意IP,恶意域名\n持续观察,45.33.10.2,bad.top\n封禁,45.33.10.1,worse.top",
 			"45.33.10.2=harmless bad.top=harmless 45.33.10.1 worse.top",
 		},
+		{"恶意IP,处置状态\n45.33.10.1,已封禁\n45.33.10.2,已解除", "45.33.10.1 45.33.10.2=harmless"},
 	})
 }
 

@@ -88,7 +88,7 @@ func readHeader(text string) (table, bool) {
 	if t.delimiter == "，" { // It is far more common in sentences.
 		return t, named > 1 && isWide
 	}
-	return t, named > 1 || named == 1 && (t.isExact() || isWide)
+	return t, named > 1 || named == 1 && (t.isExact() || isWide || len(t.statuses) > 0)
 }
 
 // cellTrimmings are the delimiters and the quotes around a cell.
