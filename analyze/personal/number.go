@@ -132,5 +132,7 @@ func isStandalone(text []byte, from, to int) bool {
 		return false
 	}
 	hasFraction := after[0] == '.' && len(after) > 1 && isDigit(after[1])
-	return !hasFraction
+	// A program that took the column for numbers adds .0 to each, where an amount would have two decimals.
+	isWholeNumber := hasFraction && after[1] == '0' && (len(after) == 2 || !isDigit(after[2]))
+	return !hasFraction || isWholeNumber
 }

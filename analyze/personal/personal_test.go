@@ -44,6 +44,7 @@ var cases = []struct{ text, want string }{
 		"<table><tr>\n<th>证件号<th>流水号<tr>\n<td><p><span>110105</span><b>19491231002X</b></p></td>\n<td>$C</table>",
 		"identity 1",
 	},
+	{"姓名,手机\n张三,$P.0", "phone 1"},
 	{"<dl><dt>手机</dt>\n<dd>$P</dd></dl>", "phone 1"},
 	{`<?xml version="1.0"?><r lxdh="$P"><sfzh><![CDATA[$I]]></sfzh></r>`, "identity 1, phone 1"},
 	{`<input type=hidden name=idcard value=$I>`, "identity 1"},
