@@ -267,7 +267,7 @@ func parseCell[T any](r *reader, row table.Row, field string, parse func(string)
 var (
 	noFindingsTitle = lazyregexp.New(
 		`(?i)^(无|none|(无|暂无|未发现)(安全)?(漏洞|风险|问题)?|no (vulnerabilities|findings)( found)?)$`)
-	plainPort     = lazyregexp.New(`(?i)^(?:(tcp|udp)[/:]?)?(\d+)(?:\.0+)?(?:/?(tcp|udp))?$`)
+	plainPort     = lazyregexp.New(`(?i)^(?:(tcp|udp)[/:]?)?(0|[1-9]\d*)(?:\.0+)?(?:/?(tcp|udp))?$`)
 	portSeparator = lazyregexp.New(`[,;、|\s]+|端口`)
 	portSlash     = lazyregexp.New(`(\d)/(\d)`)
 )
@@ -363,7 +363,7 @@ type portSpec struct {
 	protocol string
 }
 
-// plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）.
+// plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）. It refuses 8,080, which is no list.
 func plainPorts(text string) (ports []portSpec, ok bool) {
 	text = bracketedRemark.ReplaceAllString(usertext.Fold(strings.ReplaceAll(text, "\n", ",")), "")
 	// A slash between two digits, as in 80/443, separates ports.
