@@ -38,7 +38,9 @@ var (
 	splitCode = lazyregexp.New(`^(?:(\d{3})\.(\d{3})|(\d)\.(\d{5})0*[eE]\+?0*5)$`)
 	// paddedCode matches the codes of nine and twelve digits that the statistical bureau uses for the same divisions.
 	paddedCode = lazyregexp.New(`^\d{6}(000|000000)$`)
-	hostName   = lazyregexp.New(`^(?i)([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z]([a-z0-9-]*[a-z0-9])?\.?$`)
+	// townCode matches the bureau's two forms of a town's code.
+	townCode = lazyregexp.New(`^(\d{9})(?:000)?$`)
+	hostName = lazyregexp.New(`^(?i)([a-z0-9]([a-z0-9-]*[a-z0-9])?\.)*[a-z]([a-z0-9-]*[a-z0-9])?\.?$`)
 	// settingLine matches one setting of a cell. A semicolon within double quotes ends none.
 	settingLine = lazyregexp.New(`(?:[^;；\r\n"]|"[^"\r\n]*"?)+`)
 )
@@ -47,7 +49,7 @@ func listFields() []table.Field {
 	return []table.Field{
 		{Name: "code", ZH: "行政区划代码", Required: true, Aliases: []string{
 			"区划代码", "行政区划编码", "区划编码", "行政区划码", "区划码", "行政代码", "站点代码", "站点编码", "区县代码",
-			"地区代码", "单位代码", "代码", "编码", "site code", "division code", "site",
+			"统计用区划代码", "地区代码", "单位代码", "代码", "编码", "site code", "division code", "site",
 		}},
 		{Name: "name", ZH: "名称", Required: true, Aliases: []string{
 			"站点名称", "行政区划名称", "区划名称", "区县名称", "地区名称", "单位名称", "site name",
@@ -56,7 +58,7 @@ func listFields() []table.Field {
 			"上级代码", "上级站点", "上级区划代码", "上级名称", "上级单位", "所属地市", "所属市", "parent code", "parent site",
 		}},
 		{Name: "address", ZH: "接入地址", Aliases: []string{
-			"节点地址", "平台地址", "服务器地址", "节点IP", "服务器IP", "IP地址", "IP", "addresses", "ip address", "host",
+			"节点地址", "平台地址", "服务器地址", "节点IP", "服务器IP", "IP地址", "IP", "地址", "addresses", "ip address", "host",
 		}},
 		{Name: "ranges", ZH: "网段", Aliases: []string{
 			"本地网段", "IP网段", "地址段", "IP地址段", "IP段", "地址范围", "IP范围", "内网网段",
@@ -170,9 +172,11 @@ func readRow(cells table.Row) *row {
 	r.name, err = parseName(readCell(cells, "name"))
 	check("name", err)
 	r.parent = usertext.FoldName(readCell(cells, "parent"))
-	_, r.hasAddresses = cells.Cell("address")
-	r.addresses, err = parseAddresses(readCell(cells, "address"))
-	check("address", err)
+	if !hasStreetAddress(cells) {
+		_, r.hasAddresses = cells.Cell("address")
+		r.addresses, err = parseAddresses(readCell(cells, "address"))
+		check("address", err)
+	}
 	_, r.hasRanges = cells.Cell("ranges")
 	r.ranges, err = settings.ParseNetworks(strings.Split(readCell(cells, "ranges"), "\n"))
 	check("ranges", err)
@@ -182,6 +186,13 @@ func readRow(cells table.Row) *row {
 	r.access, r.scopes, err = parseAccess(readCell(cells, "allow"))
 	check("allow", err)
 	return r
+}
+
+var streetWords = lazyregexp.New(`\p{Han}{2}`)
+
+// hasStreetAddress reports whether the column 地址 holds the address of an office, and not that of a node.
+func hasStreetAddress(cells table.Row) bool {
+	return usertext.Heading(cells.Heading("address")) == "地址" && streetWords.MatchString(readCell(cells, "address"))
 }
 
 // ParseCode reads a site's code as people and spreadsheets write it.
@@ -198,6 +209,8 @@ func ParseCode(text string) (identity.Site, error) {
 	if paddedCode.MatchString(text) {
 		text = text[:6]
 	}
+	// A site's digits come in pairs, and the last pair is never 00.
+	text = townCode.ReplaceAllString(text, "${1}1")
 	return identity.ParseSite(text)
 }
 

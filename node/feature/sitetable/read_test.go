@@ -76,6 +76,19 @@ func TestReadRowsNamesTheFault(t *testing.T) {
 	}
 }
 
+func TestTownsJoinByTheirOfficialCodes(t *testing.T) {
+	const towns = "统计用区划代码,名称,地址\n441900,东莞市,10.20.0.2\n441900003,东城街道,东城路1号\n441900100000,某镇,\n"
+	rows, _, err := readRows([]byte(towns), nil)
+	got := ""
+	for _, r := range rows {
+		got += fmt.Sprintln(r.site, r.addresses, identity.Site("441900").Above(r.site), r.fault)
+	}
+	const want = "441900 [10.20.0.2:7400] false <nil>\n4419000031 [] true <nil>\n4419001001 [] true <nil>\n"
+	if err != nil || got != want {
+		t.Errorf("readRows = %q, %v, want %q", got, err, want)
+	}
+}
+
 func TestParseCode(t *testing.T) {
 	for _, text := range []string{"'440106", "440.106", "440 106", "440106.00", "4.40106E+05", "440106000"} {
 		if got, err := ParseCode(text); err != nil || got != "440106" {
