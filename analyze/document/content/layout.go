@@ -65,20 +65,9 @@ func (l *layout) addPage(items []pageItem) {
 	for i, item := range items {
 		switch {
 		case item.table == nil:
-			var text textBuffer
-			if i == 0 {
-				text.add("\f", Visible)
-			}
-			item.line.addTo(&text)
-			line := Block{Text: text.take()}
+			line := readLine(item.line, i == 0)
 			isInRest = isInRest && !isSentence(line)
-			if isInRest {
-				line.Text = line.Text.restate(Doubtful)
-			}
-			l.after = append(l.after, line)
-			if shown := line.Text.Join(Visible, Doubtful, Raised); !footnoteStart.MatchString(shown) && !pageNumber.MatchString(shown) {
-				l.endsWithLabel = !isSentence(line)
-			}
+			l.addLine(line, isInRest)
 		case i == first && goesOn:
 			l.continueTable(item.table, first > 0)
 			isInRest = false
@@ -93,6 +82,26 @@ func (l *layout) addPage(items []pageItem) {
 	if first < 0 {
 		l.endTable()
 	}
+}
+
+func readLine(line textLine, isPageStart bool) Block {
+	var text textBuffer
+	if isPageStart {
+		text.add("\f", Visible)
+	}
+	line.addTo(&text)
+	return Block{Text: text.take()}
+}
+
+func (l *layout) addLine(line Block, isDoubtful bool) {
+	shown := line.Text.Join(Visible, Doubtful, Raised)
+	if !footnoteStart.MatchString(shown) && !pageNumber.MatchString(shown) {
+		l.endsWithLabel = !isSentence(line)
+	}
+	if isDoubtful {
+		line.Text = line.Text.restate(Doubtful)
+	}
+	l.after = append(l.after, line)
 }
 
 var (

@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
-	"fengsui/analyze/document/content"
-	"fengsui/analyze/document/unpack"
+	documents "fengsui/analyze/document/content"
+	archives "fengsui/analyze/document/unpack"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/infra/printdoc"
 	"fengsui/node/infra/spreadsheet"
@@ -70,15 +70,15 @@ func TestNumbersEqualWhatIsBehindThem(t *testing.T) {
 			}
 		}
 		file, rows := must(s.Print(staff("chen"), v.ID, spreadsheet.XLSX)), [][]string{}
-		reader := content.Reader{Budget: &unpack.Budget{Bytes: 1 << 20}, OnBlock: func(block content.Block) error {
+		reader := documents.Reader{Budget: &archives.Budget{Bytes: 1 << 20}, OnBlock: func(block documents.Block) error {
 			var cells []string
 			for _, cell := range block.Cells {
-				cells = append(cells, cell.Text.Join(content.Visible))
+				cells = append(cells, cell.Text.Join(documents.Visible))
 			}
 			rows = append(rows, cells)
 			return nil
 		}}
-		must(0, reader.Read(t.Context(), unpack.Zip, file))
+		must(0, reader.Read(t.Context(), archives.Zip, file))
 		if got := fmt.Sprint(rows[1:]); !strings.HasPrefix(got,
 			"[[天河区 1200 1200 0 0 0 0 2] [广州市本级 34 34 0 1 0 1 0]") {
 			t.Errorf("regions: %s", got)
