@@ -124,9 +124,9 @@
   - what: {en: "any workbook, unpacked", zh: 任何工作簿解压后的大小}
     default: {size: 64 MiB, source: analyze/document/table.UnpackedMax}
   - what: {en: sheets of a workbook, zh: 工作簿的工作表}
-    default: {count: 200, source: analyze/document/table.SheetsMax}
+    default: {count: 200, source: analyze/document/content.MaxSheets}
   - what: {en: columns of a workbook, zh: 工作簿的列}
-    default: {count: 256, source: analyze/document/table.ColumnsMax}
+    default: {count: 256, source: analyze/document/content.MaxColumns}
   - what: {en: a table for the directory, zh: 通讯录与资产台账的表格}
     default: {size: 12 MiB, source: node/soc/dispatch/dispatchmod.TableBytesMax}
   - what: {en: rows of such a table, zh: 上述表格的行}
@@ -531,16 +531,16 @@
     default: {en: 30 seconds, zh: 30 秒}
     when_reached: {en: The table is not read., zh: 该表无法读取。}
   - what: {en: a text file, zh: 文本文件}
-    default: {size: 4 GiB, source: node/infra/textextract.streamedMax}
+    default: {size: 4 GiB, source: node/infra/textextract.maxStreamedBytes}
     when_reached: {en: The file is listed as `too-large`., zh: 该文件显示为 `too-large`。}
   - what: {en: a file of another format, zh: 其他格式的文件}
-    default: {size: 64 MiB, source: node/infra/textextract.inMemoryMax}
+    default: {size: 64 MiB, source: analyze/document/unpack.MaxFileBytes}
     when_reached: {en: The file is listed as `too-large`., zh: 该文件显示为 `too-large`。}
   - what: {en: "a file, unpacked", zh: 文件解压后的大小}
     default: {en: 256 MiB, zh: 256 MiB}
     when_reached: {en: The file is listed as `too-large`., zh: 该文件显示为 `too-large`。}
   - what: {en: levels of archives, zh: 压缩包的嵌套层数}
-    default: {count: 5, source: node/infra/textextract.depthMax}
+    default: {count: 10, source: analyze/document/unpack.MaxDepth}
     when_reached: {en: The file is listed as `too-large`., zh: 该文件显示为 `too-large`。}
   - what: {en: levels of folders, zh: 目录的层数}
     default: {count: 32, source: node/feature/datasec/fileshare.depthMax}

@@ -60,6 +60,7 @@ func newLog(t *testing.T, quota uint64) *acts.Log {
 func newStore(log Log, triage *fakeTriage) *Store {
 	return NewStore(Config{
 		Site: county, Log: log, Triage: func() Triage { return triage }, Now: time.Now, WaitApplied: func(context.Context) {},
+		DropActor: func(ctx context.Context) context.Context { return ctx },
 	})
 }
 
