@@ -14,10 +14,11 @@ const maxDeclarationBytes = 1024
 var charsetPattern = lazyregexp.New(`(?i)\b(?:charset|encoding)\s*=\s*["']?([\w-]+)`)
 
 // Decode reads a body in the character set that its Content-Type header or its own text declares. Declarations are often
-// wrong, so it is also read without them.
+// wrong, so it is also read without them, and as GB 18030, of which a single character may look like a stray byte.
 func Decode(contentType string, body []byte) Reply {
 	var whole, damaged, latin []string
-	for _, declaration := range []string{contentType, string(body[:min(len(body), maxDeclarationBytes)]), "charset=none"} {
+	head := string(body[:min(len(body), maxDeclarationBytes)])
+	for _, declaration := range []string{contentType, head, "charset=none", "charset=gb18030"} {
 		match := charsetPattern.FindStringSubmatch(declaration)
 		if match == nil {
 			continue
