@@ -73,9 +73,12 @@ func TestARestoredSiteNamesTheTimeSinceItsBackup(t *testing.T) {
 		s.pass(10 * time.Minute)
 		n.wantOutput("query", "45.4.4.6 --in events --since 5m --count --strict", "answered")
 		n.wantOutput("query", "45.4.4.6 --in events --since 1h --until 25m --count --strict", "answered")
-		if result := n.runCommand("query", "45.4.4.6 --in events --since 1h --count --strict", ""); result.err == nil ||
-			!strings.Contains(result.String(), "partial") {
-			t.Errorf("got %s, want a partial answer for the time since the backup", result)
+		n.wantOutput("query", "45.4.4.6 --in alerts --since 5m --count --strict", "answered")
+		for _, store := range []string{"events", "alerts"} {
+			result := n.runCommand("query", "45.4.4.6 --in "+store+" --since 1h --count --strict", "")
+			if result.err == nil || !strings.Contains(result.String(), "partial") {
+				t.Errorf("%s: got %s, want a partial answer for the time since the backup", store, result)
+			}
 		}
 	})
 }

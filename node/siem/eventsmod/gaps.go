@@ -153,6 +153,9 @@ func (l pumpLosses) RecordRefused(e *event.Event) {
 // ListGaps returns the periods within the retention of which a search at this node misses events. While the store is
 // being counted after damage, they are not known, and the result is an error that matches query.ErrBehind.
 func (m *Module) ListGaps(class event.Class) ([]query.Gap, error) {
+	if class == event.ClassAlert { // the ledger has all others
+		return m.listRestoreGaps(class)
+	}
 	if c := m.findCounts(class); c != nil && c.doubts.Load() > 0 {
 		return nil, recountError{}
 	}
@@ -184,7 +187,7 @@ func (m *Module) ListGaps(class event.Class) ([]query.Gap, error) {
 // listRestoreGaps returns the periods that the site has forgotten by going back in time. It knows neither their events nor
 // what it has dropped in them.
 func (m *Module) listRestoreGaps(class event.Class) (list []query.Gap, _ error) {
-	if m.listRestores == nil || !slices.Contains(searchedClasses(), class) {
+	if m.listRestores == nil {
 		return nil, nil
 	}
 	records, err := m.listRestores()

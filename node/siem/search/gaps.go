@@ -3,6 +3,7 @@ package search
 import (
 	"cmp"
 	"math"
+	"strings"
 	"time"
 
 	"fengsui/cascade/query"
@@ -16,8 +17,13 @@ func (s *Site) checkGaps(q *wire.Query) error {
 		return nil
 	}
 	var touched query.GapError
-	for _, store := range []string{Events, Logs} {
-		if q.GetStore() != store && q.GetStore() != All {
+	stores := []string{Events, Logs}
+	// A site above adds the alerts that this one has forgotten, from its own copy.
+	if strings.HasPrefix(s.Node, q.GetAsker()+"/") {
+		stores = append(stores, Alerts)
+	}
+	for _, store := range stores {
+		if cmp.Or(q.GetStore(), Alerts) != store && q.GetStore() != All {
 			continue
 		}
 		gaps, err := s.ListGaps(classOf(store))
