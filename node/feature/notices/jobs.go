@@ -242,7 +242,8 @@ func (f *follower) store(ctx context.Context, s *schedule, results []result) err
 	if err := f.storeResults(ctx, s.record, results); err != nil {
 		return err
 	}
-	if !slices.ContainsFunc(results, func(found result) bool { return len(found.Hits) > 0 }) {
+	// A known hit is new work too if its host's isolation has ended since.
+	if !slices.ContainsFunc(results, func(found result) bool { return len(s.record.listHits(found.Site)) > 0 }) {
 		return nil
 	}
 	s.hasTickets = false

@@ -81,7 +81,7 @@ func (h *host) describeResult(tickets []cases.Row, findIsolationEnd IsolationEnd
 	switch {
 	case h.needsTicket(tickets):
 		result.State = hostNew
-	case given.Outcome == cases.HostIsolated && findIsolationEnd(h.CampaignHost).After(given.Answered):
+	case h.isReleased(tickets, findIsolationEnd):
 		result.State = hostReleased
 	case findOutcome(ticket, given) != "":
 		result.State = HostState(findOutcome(ticket, given))

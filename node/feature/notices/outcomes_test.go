@@ -252,11 +252,17 @@ func TestAHostIsNotDoneOnceItsIsolationHasEnded(t *testing.T) {
 		s.checkOutcomes(number, "isolated; done; retest")
 		s.signReply(number, "")
 
-		s.isolationEnd = time.Now().Add(time.Second)
-		s.runFor(pollInterval)
+		s.isolationEnd = time.Now().Add(time.Millisecond)
 		s.checkOutcomes(number, "released; answered; retest")
 		s.checkReply(number, "站点440103的命中主机中，1 台隔离已结束")
 		checkEqual(t, "outdated", s.view(number).Reply.IsOutdated, "true")
+
+		// The site gets the host back, and its next answer counts.
+		s.runFor(minRecentInterval)
+		s.checkOutcomes(number, "unanswered; no answer yet; fix")
+		s.answer(number, "已重装", firstHost, "cleaned")
+		s.runFor(2 * minRecentInterval)
+		s.checkOutcomes(number, "cleaned; done; retest")
 	})
 }
 

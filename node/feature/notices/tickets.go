@@ -34,6 +34,8 @@ const (
 type host struct {
 	cases.CampaignHost
 	hits []Sighting
+	// wasReleased is set if the host returns to its site only because its isolation has ended.
+	wasReleased bool
 }
 
 func (h *host) isUnknown() bool { return h.Address == "" && h.Name == "" }
@@ -139,6 +141,12 @@ func (h *host) needsTicket(tickets []cases.Row) bool {
 	return slices.ContainsFunc(h.toCaseHost().Evidence, isNew) || slices.ContainsFunc(h.hits, isLater)
 }
 
+// isReleased reports whether the host's site has answered with an isolation that has ended since.
+func (h *host) isReleased(tickets []cases.Row, findIsolationEnd IsolationEndFunc) bool {
+	_, given := h.findTicket(tickets)
+	return given.Outcome == cases.HostIsolated && findIsolationEnd(h.CampaignHost).After(given.Answered)
+}
+
 // openTickets gives each host with a hit to its site. It goes on after a site that fails.
 func (svc *Service) openTickets(ctx context.Context, r *record) error {
 	if err := svc.ticketMu.Lock(ctx); err != nil {
@@ -146,6 +154,10 @@ func (svc *Service) openTickets(ctx context.Context, r *record) error {
 	}
 	defer svc.ticketMu.Unlock()
 	all, err := svc.listTickets(ctx, r)
+	if err != nil {
+		return err
+	}
+	findIsolationEnd, err := svc.cfg.LoadIsolations()
 	if err != nil {
 		return err
 	}
@@ -164,21 +176,28 @@ func (svc *Service) openTickets(ctx context.Context, r *record) error {
 	}
 	for _, site := range slices.Sorted(maps.Keys(hosts)) {
 		tickets := slices.DeleteFunc(slices.Clone(all), func(ticket cases.Row) bool { return ticket.Site != site })
-		err = errors.Join(err, svc.ticketSite(ctx, r, site, hosts[site], tickets))
+		var work []*host
+		for _, h := range hosts[site] {
+			isNew := h.needsTicket(tickets)
+			h.wasReleased = !isNew && h.isReleased(tickets, findIsolationEnd)
+			if isNew || h.wasReleased {
+				work = append(work, h)
+			}
+		}
+		err = errors.Join(err, svc.ticketSite(ctx, r, site, work, tickets))
 	}
 	return err
 }
 
 // ticketSite adds hosts to the open ticket of their site, or opens one. Nothing in a ticket concerns another site.
 func (svc *Service) ticketSite(ctx context.Context, r *record, site identity.Site, hosts []*host, tickets []cases.Row) error {
-	hosts = slices.DeleteFunc(hosts, func(h *host) bool { return !h.needsTicket(tickets) })
 	number := ""
 	if i := slices.IndexFunc(tickets, func(ticket cases.Row) bool { return ticket.Closed.IsZero() }); i >= 0 {
 		number = tickets[i].Number
 	}
 	for part := range slices.Chunk(hosts, maxHostsPerEntry) {
 		if number != "" {
-			note := cases.Entry{Text: "下列主机有新的命中，请核实。\n" + r.describeHosts(part)}
+			note := cases.Entry{Text: "请核实下列主机。\n" + r.describeHosts(part)}
 			if err := svc.cfg.Cases.AddCampaignHosts(ctx, program, number, note, listCaseHosts(part)); err != nil {
 				return err
 			}
@@ -284,6 +303,9 @@ func (r *record) describeHosts(hosts []*host) string {
 		latest := ""
 		if newest.Last.Sub(first) >= time.Minute {
 			latest = "，最近一次在 " + beijing.FormatMinute(newest.Last, "")
+		}
+		if h.wasReleased {
+			latest += "。其隔离已结束，且未报告清除"
 		}
 		lines = append(lines, h.labelAt(newest)+"："+since+fmt.Sprintf(format, what)+latest+"。")
 	}
