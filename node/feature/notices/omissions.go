@@ -65,9 +65,13 @@ func DescribeOmission(o past.Omission) api.Wording {
 	from, until := beijing.FormatMinute(o.From, ""), beijing.FormatMinute(o.Until.Add(time.Minute-1), "")
 	if o.Digest != "" {
 		name := strings.Replace(strings.ToUpper(o.Digest), "SHA", "SHA-", 1)
+		where := api.Wording{ZH: "流量", EN: "traffic"}
+		if o.Store == logsql.Logs {
+			where = api.Wording{ZH: "日志", EN: "logs"}
+		}
 		return api.Wording{
-			ZH: fmt.Sprintf("%s 至 %s 流量中的文件未计算 %s，无法回查", from, until, name),
-			EN: fmt.Sprintf("%s cannot be searched: it was not computed for files in traffic from %s to %s", name, from, until),
+			ZH: fmt.Sprintf("%s 至 %s %s中的文件未计算 %s，无法回查", from, until, where.ZH, name),
+			EN: fmt.Sprintf("%s cannot be searched: it was not computed for files in %s from %s to %s", name, where.EN, from, until),
 		}
 	}
 	what := api.Wording{ZH: "流量记录", EN: "traffic events"}

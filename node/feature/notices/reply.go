@@ -451,7 +451,7 @@ func (w *replyWriter) writeValues() {
 		case !v.CanSearch:
 			note = "无法回查"
 		case slices.ContainsFunc(w.Sites, func(s Site) bool { return s.lacksDigest(v.Kind) }):
-			note = "部分流量未计算此类摘要，无法回查"
+			note = "部分记录未计算此类摘要，无法回查"
 		}
 		table.Rows = append(table.Rows, []string{cleanLine(v.Value, 300), note})
 	}

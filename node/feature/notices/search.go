@@ -35,7 +35,7 @@ type Sighting struct {
 	First     time.Time `json:"first,omitzero"`
 	Last      time.Time `json:"last,omitzero"`
 
-	Met string `json:"met,omitempty" doc:"for a link or a value with a port: that, or its server and the ports used"`
+	Met string `json:"met,omitempty" doc:"the addresses of a network; a link or value with a port, or its server and the ports used"`
 }
 
 func canSearch(c notice.Candidate) bool { return slices.ContainsFunc(c.Observables(), past.CanSearch) }

@@ -87,10 +87,31 @@ func TestADigestThatWasNotComputedIsNotCalledAbsent(t *testing.T) {
 		number := s.handle("恶意样本 SHA1："+sha1, ActRequest{})
 		s.runFor(time.Minute)
 		s.checkCounties(number, "partial 0 0, clear 0 0, found 1 1")
-		s.checkReply(number, "1999-12-29 07:59 至 1999-12-29 08:00 流量中的文件未计算 SHA-1，无法回查", sha1+"|部分流量未计算此类摘要，无法回查")
+		s.checkReply(number, "1999-12-29 07:59 至 1999-12-29 08:00 流量中的文件未计算 SHA-1，无法回查", sha1+"|部分记录未计算此类摘要，无法回查")
 
 		number = s.handle("恶意样本 SHA256："+testDigest, ActRequest{})
 		s.checkCounties(number, "clear 0 0, clear 0 0, clear 0 0")
+	})
+}
+
+func TestADigestThatLogsLackIsNotCalledAbsent(t *testing.T) {
+	other := strings.Repeat("AB", 32)
+	runAtSite(t, func(_ *testing.T, s *testSite) {
+		s.addEvent(countyA, day, "store", logsql.Logs, "winlog.event_data.Hashes", "SHA256="+other+",IMPHASH="+other[:32])
+		s.addEvent(countyB, day, "store", logsql.Logs, "winlog.event_data.Hashes", "SHA1="+other[:40]+",SHA256="+other)
+		s.addEvent(countyC, day, "store", logsql.Logs, "process.hash.sha256", other)
+		for text, want := range map[string]string{
+			"恶意样本 SM3：" + testDigest:       "partial 0 0, partial 0 0, partial 0 0",
+			"恶意样本 SHA1：" + testDigest[:40]: "partial 0 0, clear 0 0, partial 0 0",
+			"恶意样本 SHA256：" + testDigest:    "clear 0 0, clear 0 0, clear 0 0",
+		} {
+			number := s.handle(text, ActRequest{})
+			s.runFor(time.Minute)
+			s.checkCounties(number, want)
+			if strings.HasPrefix(want, "partial") {
+				s.checkReply(number, "日志中的文件未计算")
+			}
+		}
 	})
 }
 
@@ -104,6 +125,8 @@ func TestAHitNamesWhatTheHostHasMet(t *testing.T) {
 		{"恶意IP：203.0.113.7:8443", "203.0.113.7:22,443", [][]string{toPort("443"), toPort("22")}},
 		{"恶意IP：203.0.113.7:8443", "203.0.113.7:8443", [][]string{toPort("22"), toPort("8443")}},
 		{"恶意IP：203.0.113.7:8443", "203.0.113.7", [][]string{toPort("")}},
+		{"恶意IP：203.0.113.0/28", "203.0.113.7", [][]string{toPort("22"), toPort("443")}},
+		{"恶意IP：203.0.113.0/28", "203.0.113.7 203.0.113.9", [][]string{toPort("22"), {"destination.ip", "203.0.113.9"}}},
 		{"恶意域名：bad.example:8443", "bad.example", [][]string{{"dns.question.name", "bad.example"}}},
 		{"恶意链接：https://bad.example/a.exe", "bad.example", [][]string{{"tls.client.server_name", "bad.example"}}},
 		{"恶意链接：http://203.0.113.7/a.exe", "203.0.113.7:22", [][]string{toPort("22")}},

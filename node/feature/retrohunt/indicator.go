@@ -42,8 +42,10 @@ func ForIndicator(kind, value string) (Target, error) {
 // huntIndicator searches the past of the sites that have candidates.
 func (r *run) huntIndicator(ctx context.Context, scope string) ([]*siteRun, error) {
 	counted := r.target.Searches
-	if filter := past.FilterWithoutDigest(r.target.indicator.Kind); filter != "" {
-		counted = append(slices.Clip(counted), Search{Store: logsql.Events, Expr: filter})
+	for _, store := range []string{logsql.Events, logsql.Logs} {
+		if filter := past.FilterWithoutDigest(store, r.target.indicator.Kind); filter != "" {
+			counted = append(slices.Clip(counted), Search{Store: store, Expr: filter})
+		}
 	}
 	sites, err := r.countCandidates(ctx, counted, scope)
 	if err != nil {
@@ -82,7 +84,7 @@ func (s *siteRun) setCoverage(coverage past.Coverage) {
 	}
 	for _, omission := range coverage.Omissions {
 		if omission.Digest != "" && s.Reason == "" {
-			s.Reason = fmt.Sprintf("the digest %s was not computed for files in traffic from %s to %s", omission.Digest,
+			s.Reason = fmt.Sprintf("the digest %s was not computed for files from %s to %s", omission.Digest,
 				beijing.FormatMinute(omission.From, "?"), beijing.FormatMinute(omission.Until, "?"))
 		}
 	}

@@ -244,7 +244,7 @@ func TestAnIndicatorIsSearchedInAllThatCanShowIt(t *testing.T) {
 		t.Fatal(err)
 	}
 	result, err := Run(t.Context(), tree, target, HuntRange{Until: noon.Add(time.Hour)})
-	const want = "the digest sha1 was not computed for files in traffic from 2026-03-12 12:00 to 2026-03-12 12:00"
+	const want = "the digest sha1 was not computed for files from 2026-03-12 12:00 to 2026-03-12 12:00"
 	if err != nil || result.Hits != 1 || result.Complete || !result.Sites[0].IsComplete() || result.Sites[1].Reason != want {
 		t.Errorf("got %+v and %v, want one hit, and for 440111: %s", result.Sites, err, want)
 	}

@@ -164,7 +164,11 @@ func TestAValueHasTheSameHostsInANoticeInLeadsAndInHunts(t *testing.T) {
 		if err := compareHosts("the hunt", v.value, listAddresses(hunted.Hosts), all[v.value]); err != nil {
 			t.Error(err)
 		}
-		if want := len(exact[v.value]); hunted.Hits != want || len(hunted.Samples) != want || hunted.Sites[1].Status != "answered" {
+		status := "answered"
+		if strings.HasPrefix(v.hit[0], "file.hash.") { // other logs have only another kind of digest
+			status = "partial"
+		}
+		if want := len(exact[v.value]); hunted.Hits != want || len(hunted.Samples) != want || hunted.Sites[1].Status != status {
 			t.Errorf("%s: got %+v and %d samples, want %d hits", v.value, hunted.Sites, len(hunted.Samples), want)
 		}
 	}

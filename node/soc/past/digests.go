@@ -22,14 +22,33 @@ var digestFields = map[string]string{
 // ListDigestKinds returns the kinds of digest that a sensor may compute.
 func ListDigestKinds() []string { return slices.Sorted(maps.Keys(digestFields)) }
 
-// FilterWithoutDigest returns a filter for the files in traffic that have some digest, but not this kind. It asks the
+// FilterWithoutDigest returns a filter for the files in a store that have some digest, but not this kind. It asks the
 // events and not the settings, which may have changed since. It returns "" for any other kind of value.
-func FilterWithoutDigest(kind string) string {
+func FilterWithoutDigest(store, kind string) string {
 	if digestFields[kind] == "" {
 		return ""
 	}
+	if store == logsql.Logs {
+		return filterLogsWithoutDigest(kind)
+	}
 	hasDigest := strings.Join(slices.Sorted(maps.Values(digestFields)), ":* or ") + ":*"
 	return fmt.Sprintf("event.dataset:=%s (%s) -%s:*", event.KindFile, hasDigest, digestFields[kind])
+}
+
+// filterLogsWithoutDigest finds the logs of a sender that computes other digests, as Sysmon does by its settings.
+func filterLogsWithoutDigest(kind string) string {
+	var hasAny, lacksKind []string
+	for _, field := range slices.Concat(shortHashFields, longHashFields) {
+		hasAny = append(hasAny, field+":*")
+		if strings.HasSuffix(field, "."+kind) {
+			lacksKind = append(lacksKind, "-"+field+":*")
+		}
+	}
+	for _, field := range sysmonFields {
+		hasAny = append(hasAny, field+":contains_any(MD5,SHA1,SHA256)")
+		lacksKind = append(lacksKind, "-"+field+":"+strings.ToUpper(kind))
+	}
+	return "(" + strings.Join(hasAny, " or ") + ") " + strings.Join(lacksKind, " ")
 }
 
 // guessDigestKind takes 64 digits for SHA-256, because a fact does not name its kind.
@@ -51,20 +70,21 @@ func (s *search) listDigestChecks() []string {
 	})
 }
 
-// checkDigest finds the traffic in which the sites cannot search for a kind of digest.
-func (s *search) checkDigest(ctx context.Context, kind string, w window) {
+// checkDigest finds the events of a store in which the sites cannot search for a kind of digest.
+func (s *search) checkDigest(ctx context.Context, store, kind string, w window) {
 	a := &answer{window: w, digest: kind, lacking: map[identity.Site]Tally{}}
-	expr := FilterWithoutDigest(kind) + GroupByHost(logsql.Events)
-	for _, row := range s.ask(ctx, a, api.QueryRequest{Expr: expr, Store: logsql.Events, Scope: s.Scope}).Events {
+	// One group for each node is enough, also in logs.
+	expr := FilterWithoutDigest(store, kind) + GroupByHost(logsql.Events)
+	for _, row := range s.ask(ctx, a, api.QueryRequest{Expr: expr, Store: store, Scope: s.Scope}).Events {
 		a.lacking[findSite(row)] = a.lacking[findSite(row)].Add(readTally(row))
 	}
 }
 
-// listLackingDigests returns one period for each kind of digest that a site has not always computed.
-func listLackingDigests(site identity.Site, answers []*answer) (omissions []Omission) {
+// listLackingDigests returns one period for each kind of digest that the files in a site's store do not all have.
+func listLackingDigests(site identity.Site, store string, answers []*answer) (omissions []Omission) {
 	periods := map[string]Tally{}
 	for _, a := range answers {
-		if a.digest != "" && a.sites[site.String()].Rows > 0 {
+		if a.digest != "" && a.store == store && a.sites[site.String()].Rows > 0 {
 			// If the answer was cut, the period is the whole window.
 			lacking, isNamed := a.lacking[site]
 			if !isNamed {
@@ -74,7 +94,7 @@ func listLackingDigests(site identity.Site, answers []*answer) (omissions []Omis
 		}
 	}
 	for _, kind := range slices.Sorted(maps.Keys(periods)) {
-		gap := api.StoreGap{Store: logsql.Events, From: periods[kind].First, Until: periods[kind].Last}
+		gap := api.StoreGap{Store: store, From: periods[kind].First, Until: periods[kind].Last}
 		omissions = append(omissions, Omission{StoreGap: gap, Digest: kind})
 	}
 	return omissions

@@ -356,7 +356,7 @@ func namesDocument(path, text string, _ api.Event) bool {
 // field of a row that shows the fact.
 func findOwnValue(key fact.Key, field, text string) string {
 	switch key.Kind {
-	case fact.File, fact.Service:
+	case fact.File, fact.Service, Network:
 		return text
 	case fact.Document:
 		return findDocumentPath(fact.BaseName(key.Value), field, text)

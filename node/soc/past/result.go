@@ -143,7 +143,10 @@ func (r *Result) Cover(site identity.Site, keys ...fact.Key) Coverage {
 			relevant = append(relevant, a)
 		}
 	}
-	c.Omissions = slices.Concat(listLosses(site, relevant), listLackingDigests(site, relevant))
+	c.Omissions = listLosses(site, relevant)
+	for _, store := range stores {
+		c.Omissions = append(c.Omissions, listLackingDigests(site, store, relevant)...)
+	}
 	return c
 }
 

@@ -211,7 +211,9 @@ func (s *search) searchWindow(ctx context.Context, w window) {
 		steps = append(steps, func() { s.runLookup(ctx, l, keys, w, s.Scope) })
 	}
 	for _, kind := range s.listDigestChecks() {
-		steps = append(steps, func() { s.checkDigest(ctx, kind, w) })
+		for _, store := range stores {
+			steps = append(steps, func() { s.checkDigest(ctx, store, kind, w) })
+		}
 	}
 	runEach(ctx, s, steps, func(run func()) { run() })
 }

@@ -30,7 +30,8 @@ const (
 	maxValueBytes = 1024
 	maxNameBytes  = 255
 
-	maxNamedPorts = 4
+	maxNamedPorts     = 4
+	maxNamedAddresses = 3
 )
 
 var (
@@ -143,7 +144,7 @@ func (c Contact) isExact(value threat.Observable) bool {
 }
 
 // Hit says that a host has met a value. It has no host and no times if the events name no host. For a link or a value
-// with a port, its Value is that, or the server with the ports that the host has used.
+// with a port, its Value is that, or the server with the ports that the host has used. For a network it has the addresses.
 type Hit struct {
 	fact.HostMatch
 	IsInbound bool  // the connection came from the value
@@ -209,8 +210,11 @@ func (f *Finding) addHosts(site identity.Site, value threat.Observable, set *Hos
 	f.Hits = append(f.Hits, hits...)
 }
 
-// describeMet returns what a host has really met, if a value says more than its server.
+// describeMet returns what a host has really met, if a value is a network or says more than its server.
 func describeMet(value threat.Observable, contacts []Contact) string {
+	if value.Kind == threat.Network {
+		return listMetAddresses(contacts)
+	}
 	if value.Kind != threat.URL && value.Kind != threat.IPPort && value.Kind != threat.DomainPort {
 		return ""
 	}
@@ -231,6 +235,18 @@ func describeMet(value threat.Observable, contacts []Contact) string {
 		return value.Host()
 	}
 	return net.JoinHostPort(value.Host(), strings.Join(names[:min(len(names), maxNamedPorts)], ","))
+}
+
+func listMetAddresses(contacts []Contact) string {
+	var addresses []string
+	for _, c := range contacts {
+		addresses = append(addresses, c.value)
+	}
+	addresses = slices.Compact(slices.Sorted(slices.Values(addresses)))
+	if len(addresses) > maxNamedAddresses {
+		addresses = append(addresses[:maxNamedAddresses], "…")
+	}
+	return strings.Join(addresses, " ")
 }
 
 // BuildFilter returns a search for every event that may show a value, or "" if there is none. store may be empty for both.

@@ -81,7 +81,7 @@ func NewQuery(store Store, node string) past.QueryFunc {
 
 // LacksDigest reports whether a node has stored a file in traffic without this kind of digest.
 func LacksDigest(ctx context.Context, store Store, node, kind string) (lacks bool, err error) {
-	q := victorialogs.Query{Query: past.FilterWithoutDigest(kind) + " | limit 1", ExtraFilters: filterNode(node)}
+	q := victorialogs.Query{Query: past.FilterWithoutDigest(logsql.Events, kind) + " | limit 1", ExtraFilters: filterNode(node)}
 	err = store.Query(ctx, event.ClassTraffic, q, func(victorialogs.Row) error {
 		lacks = true
 		return nil

@@ -41,7 +41,7 @@ export const formatDays = (ranges: Schemas['NoticeDayRange'][]) =>
 export function formatOmission(omission: NonNullable<NoticeSite['omissions']>[number]): string {
   const { store, from, until, events, digest } = omission
   const period = { from: formatDateTime(from), until: formatDateTime(until), n: events }
-  if (digest) return t('notice.no_digest', { ...period, digest: digest.toUpperCase().replace('SHA', 'SHA-') })
+  if (digest) return t(`notice.no_digest.${store}`, { ...period, digest: digest.toUpperCase().replace('SHA', 'SHA-') })
   return t(`notice.lost.${store}${events ? '' : '_uncounted'}`, period)
 }
 

@@ -86,10 +86,16 @@ export default {
       no_data: ['没有记录，无法排查', 'Holds no events of these days'],
       clear: ['所存 {days} 天记录中未发现', 'Not found; days held: {days}'],
     },
-    no_digest: [
-      '{from} 至 {until} 流量中的文件未计算 {digest}，无法回查',
-      '{digest} cannot be searched: it was not computed for files in traffic from {from} to {until}',
-    ],
+    no_digest: {
+      events: [
+        '{from} 至 {until} 流量中的文件未计算 {digest}，无法回查',
+        '{digest} cannot be searched: it was not computed for files in traffic from {from} to {until}',
+      ],
+      logs: [
+        '{from} 至 {until} 日志中的文件未计算 {digest}，无法回查',
+        '{digest} cannot be searched: it was not computed for files in logs from {from} to {until}',
+      ],
+    },
     lost: {
       events: ['{from} 至 {until} 丢失 {n} 条流量记录，无法回查', 'Traffic events lost from {from} to {until}: {n}'],
       logs: ['{from} 至 {until} 丢失 {n} 条日志，无法回查', 'Logs lost from {from} to {until}: {n}'],
