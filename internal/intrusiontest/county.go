@@ -127,7 +127,7 @@ func (p windowsProcess) logEvent(id int, details map[string]string) Step {
 
 func (p windowsProcess) startWithDigest(child windowsProcess, arguments, digest string) Step {
 	details := p.describeStart(child, arguments)
-	details["Hashes"] = "SHA256=" + strings.ToUpper(digest)
+	details["Hashes"] = strings.ToUpper("MD5=" + digest[32:] + ",SHA256=" + digest)
 	return child.logEvent(sysmonProcessStarted, details)
 }
 

@@ -193,15 +193,15 @@ func (w *world) until(what string, f func() error) {
 func (w *world) waitAtMost(limit time.Duration, what string, f func() error) {
 	w.t.Helper()
 	deadline := time.After(limit)
-	tick := time.NewTicker(10 * time.Millisecond)
-	defer tick.Stop()
 	var last error
 	for {
+		began := time.Now()
 		if last = f(); last == nil {
 			return
 		}
 		select {
-		case <-tick.C:
+		// A slow check must not take the processor from the nodes that it waits for.
+		case <-time.After(max(10*time.Millisecond, min(4*time.Since(began), time.Second))):
 		case <-deadline:
 			w.t.Fatalf("waited too long for %s: %v", what, last)
 		}
