@@ -15,6 +15,8 @@ import (
 	"os"
 	"strconv"
 	"strings"
+	"sync"
+	"time"
 )
 
 // Usage is the memory of all processes, in bytes.
@@ -27,8 +29,26 @@ type Usage struct {
 // Total returns the sum that a limit applies to.
 func (u Usage) Total() int64 { return u.Own + u.Others + u.Rings }
 
-// Measure returns the present usage.
-func Measure() (Usage, error) { return processGuard.measure() }
+// maxUsageAge lets the nodes that share a process share a measurement, which reads the files of all their children.
+const maxUsageAge = 900 * time.Millisecond
+
+var latest struct {
+	sync.Mutex
+	at    time.Time
+	usage Usage
+	err   error
+}
+
+// Measure returns the usage of less than a second ago.
+func Measure() (Usage, error) {
+	latest.Lock()
+	defer latest.Unlock()
+	if time.Since(latest.at).Abs() > maxUsageAge {
+		latest.usage, latest.err = processGuard.measure()
+		latest.at = time.Now()
+	}
+	return latest.usage, latest.err
+}
 
 // memoryCounts holds the sizes of one process.
 type memoryCounts struct {
