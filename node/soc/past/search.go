@@ -30,6 +30,8 @@ const (
 	// maxQueryBytes leaves space for the encoding of a query. A node's own store takes longer ones.
 	maxQueryBytes      = wire.QueryExprBytesMax - 1024
 	maxLocalQueryBytes = 1 << 20
+	// parallelQueries is small, because the queries at a busy site share its processors, and would all miss their deadline.
+	parallelQueries = 4
 	// parallelSites limits the sites that one lookup asks separately at a time.
 	parallelSites = 2
 	// A key that has one in commonDivisor of the rows of a cut answer is not asked for again.
@@ -152,15 +154,20 @@ func newSearch(query QueryFunc, request Request) *search {
 	return s
 }
 
-// runEach runs f for all items at once. A hunt has only the share of one caller, so it takes them in turn.
+// runEach runs f for several items at once. A hunt has only the share of one caller, so it takes them in turn.
 func runEach[T any](ctx context.Context, s *search, items []T, f func(T)) {
-	if !s.Purpose.isHunt() {
-		task.Each(ctx, items, func(_ context.Context, item T) { f(item) })
+	if s.Purpose.isHunt() {
+		for _, item := range items {
+			f(item)
+		}
 		return
 	}
-	for _, item := range items {
+	slots := make(chan struct{}, parallelQueries)
+	task.Each(ctx, items, func(_ context.Context, item T) {
+		slots <- struct{}{}
+		defer func() { <-slots }()
 		f(item)
-	}
+	})
 }
 
 // listKinds returns the kinds of key that are searched in each store.
