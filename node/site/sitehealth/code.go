@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	lru "github.com/hashicorp/golang-lru/v2"
+
 	"fengsui/node/api"
 	"fengsui/node/infra/i18n"
 	"fengsui/node/infra/telemetry"
@@ -41,8 +43,21 @@ func (c Code) cause() string {
 	return cause
 }
 
+// sentences holds recent results of describe, because a centre reads the same problems of all its sites every second.
+var sentences, _ = lru.New[string, api.Wording](1024) // only a size below 1 fails
+
 // describe writes the code's sentence. It returns the zero value if the code has none, or an argument is missing.
 func (c Code) describe(args []string) api.Wording {
+	key := fmt.Sprintf("%s %q", c, args)
+	sentence, ok := sentences.Get(key)
+	if !ok {
+		sentence = c.translate(args)
+		sentences.Add(key, sentence)
+	}
+	return sentence
+}
+
+func (c Code) translate(args []string) api.Wording {
 	message := i18n.Parsed{ID: formats[c], Params: args}
 	en, _ := i18n.Printer{}.Format(message)
 	if en == "" {
