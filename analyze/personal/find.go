@@ -15,6 +15,22 @@ type Hit struct {
 // Find returns the personal identifiers in UTF-8 text, in order.
 func Find(text []byte) []Hit { return new(finder).find(nil, text) }
 
+// FindByFormat returns the numbers whose format shows a personal identifier, in any context. A format that is too
+// common for that needs its label. The hits have no Value.
+func FindByFormat(text []byte) (hits []Hit) {
+	previousEnd := 0
+	for n, ok := nextNumber(text, 0); ok; n, ok = nextNumber(text, n.to) {
+		kind, isWeak := kindByFormat(n.bytes())
+		// An amount may have the groups of a phone number.
+		needsLabel := isWeak || endOfDigits(text, n.from) <= n.from+2
+		if kind != "" && (!needsLabel || labelKind(lastPhrase(text[previousEnd:n.from])) == kind) {
+			hits = append(hits, Hit{Kind: kind, From: n.from, To: n.to})
+		}
+		previousEnd = n.to
+	}
+	return hits
+}
+
 // Redact masks every number that has the format of a personal identifier, regardless of context. Use it for excerpts
 // that are stored or displayed.
 func Redact(text string) string {

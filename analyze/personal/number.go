@@ -1,6 +1,9 @@
 package personal
 
-import "bytes"
+import (
+	"bytes"
+	"net/netip"
+)
 
 const (
 	digitsMin = 11
@@ -18,6 +21,9 @@ func (n *number) bytes() []byte { return n.digits[:n.digitCount] }
 
 // groupings are the usual digit groups of long numbers, longest first. It is read-only.
 var groupings = [][]int{{4, 4, 4, 4, 3}, {4, 4, 4, 4}, {6, 4, 4, 4}, {6, 8, 4}, {3, 4, 4}, {6, 13}}
+
+// thousands are the groups of a phone number that a spreadsheet has taken for an amount. It is read-only.
+var thousands = [][]int{{2, 3, 3, 3}}
 
 // nextNumber finds the first number at or after the offset at.
 func nextNumber(text []byte, at int) (n number, ok bool) {
@@ -39,6 +45,9 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 			from--
 		case size == 7 && from >= 2 && text[from-2] == 'E' && isLetter(text[from-1]):
 			from -= 2
+		// A spreadsheet writes a phone number as 1.3912340001E+10.
+		case size == 1 && hasPhoneExponent(text[to:]):
+			to += len(".3912340001E+10")
 		default:
 			// The run may be the first group of a number that is written with spaces or hyphens. If it is not,
 			// endOfGroups returns 0, and the search continues after the run.
@@ -52,7 +61,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		}
 		n.from = from
 		n.to = to
-		digits := text[from:to]
+		digits := bytes.TrimSuffix(bytes.TrimSuffix(text[from:to], []byte("E+10")), []byte("e+10"))
 		// Strip China's country code from a mobile phone number, which has exactly digitsMin digits without it.
 		if prefixLen := len(digits) - digitsMin; prefixLen > 0 {
 			prefix := digits[:prefixLen]
@@ -61,7 +70,7 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 			}
 		}
 		for _, c := range digits {
-			if c != ' ' && c != '-' {
+			if isDigit(c) || isLetter(c) {
 				n.digits[n.digitCount] = c
 				n.digitCount++
 			}
@@ -69,6 +78,11 @@ func nextNumber(text []byte, at int) (n number, ok bool) {
 		return n, true
 	}
 	return n, false
+}
+
+func hasPhoneExponent(rest []byte) bool {
+	const end = len(".3912340001")
+	return len(rest) >= end+4 && rest[0] == '.' && endOfDigits(rest, 1) == end && bytes.EqualFold(rest[end:end+4], []byte("e+10"))
 }
 
 // endOfDigits returns the end of a run of digits. It includes one trailing X, which can be the check character of an
@@ -90,11 +104,15 @@ func endOfGroups(text []byte, from, to int) int {
 		return 0
 	}
 	separator := text[to]
-	if separator != ' ' && separator != '-' {
+	candidates := groupings
+	switch {
+	case to-from == 2 && bytes.IndexByte([]byte(" ,.'"), separator) >= 0:
+		candidates = thousands
+	case separator != ' ' && separator != '-':
 		return 0
 	}
 next:
-	for _, sizes := range groupings {
+	for _, sizes := range candidates {
 		if sizes[0] != to-from {
 			continue
 		}
@@ -107,9 +125,17 @@ next:
 			}
 			end += 1 + size
 		}
+		if separator == '.' && isAddress(text[from:end]) {
+			return 0
+		}
 		return end
 	}
 	return 0
+}
+
+func isAddress(text []byte) bool {
+	_, err := netip.ParseAddr(string(text))
+	return err == nil
 }
 
 // isStandalone reports whether text[from:to] is neither part of a word, a hash or a fraction, nor an amount of money.

@@ -363,8 +363,12 @@ type portSpec struct {
 	protocol string
 }
 
-// plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）. It refuses 8,080, which is no list.
+// groupedPort is a port with a separator of thousands. No service listens on the ports below 10.
+var groupedPort = lazyregexp.New(`^\s*(\d),(\d{3})\s*$`)
+
+// plainPorts parses port lists such as 443, 53/udp, TCP/80 and 80、443（https）. 8,443 is one port.
 func plainPorts(text string) (ports []portSpec, ok bool) {
+	text = groupedPort.ReplaceAllString(text, "$1$2")
 	text = bracketedRemark.ReplaceAllString(usertext.Fold(strings.ReplaceAll(text, "\n", ",")), "")
 	// A slash between two digits, as in 80/443, separates ports.
 	for _, item := range portSeparator.Split(portSlash.ReplaceAllString(text, "$1,$2"), -1) {
