@@ -78,6 +78,7 @@ func (f *finder) readInner(decoded []byte, isRevealed bool) (matches []match, ok
 	}
 	inner := f.layer.inner
 	inner.isRevealed = isRevealed
+	inner.readsWrittenForms = f.readsWrittenForms
 	matches = inner.findMatches(decoded)
 	start := 0
 	for _, end := range inner.valueEnds {

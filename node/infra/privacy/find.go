@@ -72,6 +72,11 @@ func (f *finder) findMatches(text []byte) []match {
 	f.matches = list
 	f.values = f.values[:0]
 	f.valueEnds = f.valueEnds[:0]
+	if f.readsWrittenForms && len(text) >= minConcealingBytes {
+		f.plainMatches = len(list)
+		f.findWrittenForms(text)
+		f.matches = joinSecrets(f.matches)
+	}
 	var found signs
 	if !f.isQuick {
 		found = findSigns(text)

@@ -42,6 +42,7 @@ func keepFirstChar(dst, value []byte) []byte {
 // would be masked, it falls back to keepFirstChar.
 func keepEnds(prefixLen, suffixLen int) Transform {
 	return func(dst, value []byte) []byte {
+		value, _ = narrowDigits(value)
 		// The masked part may be at most three bytes shorter than the visible part. An 11-digit phone number, with 7
 		// visible and 4 masked digits, just meets this limit.
 		visibleLen := prefixLen + suffixLen

@@ -25,6 +25,7 @@ type Transforms struct {
 	dropKinds          [numKinds]bool           // kinds whose fields are omitted
 	active             bool
 	imitationTransform Transform // encrypts input that only looks like one of the store's ciphertexts
+	isForStore         bool
 }
 
 // forField returns the transform for a whole field.
@@ -134,11 +135,16 @@ type span struct {
 }
 
 // NewMasker returns a Masker that applies transforms.
-func NewMasker(transforms *Transforms) *Masker { return &Masker{transforms: transforms} }
+func NewMasker(transforms *Transforms) *Masker {
+	m := &Masker{}
+	m.Reset(transforms)
+	return m
+}
 
 // Reset prepares m for other transforms, and for texts that belong to no event. It keeps its buffers.
 func (m *Masker) Reset(transforms *Transforms) {
 	m.transforms = transforms
+	m.finder.readsWrittenForms = transforms != nil && !transforms.isForStore
 	m.reset()
 }
 

@@ -250,6 +250,7 @@ func (m *Masker) coverScript(found match) {
 	}
 	inner := m.inner
 	inner.transforms = m.transforms
+	inner.finder.readsWrittenForms = m.finder.readsWrittenForms
 	inner.knownBytes, inner.known, inner.overflowTransform = m.knownBytes, m.known, m.overflowTransform
 	inner.copies.values = m.copies.values
 	decoded := m.finder.reading.textOf(s)

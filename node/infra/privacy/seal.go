@@ -87,7 +87,7 @@ func (s *Seals) transformForKey(keyNumber int) func(Kind) Transform {
 // transforms returns Transforms that apply seal to every encrypted kind. They also encrypt input that merely imitates a
 // sealed value, so that Open later returns that input as it was. Such input belongs to no kind, hence None.
 func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
-	out := &Transforms{active: true, imitationTransform: seal(None)}
+	out := &Transforms{active: true, isForStore: true, imitationTransform: seal(None)}
 	for k, sealed := range s.sealedKinds {
 		if sealed {
 			out.kinds[k] = seal(Kind(k))
@@ -101,8 +101,9 @@ func (s *Seals) transforms(seal func(Kind) Transform) *Transforms {
 func (s *Seals) SealText(text []byte) []byte {
 	const noField event.Name = 0
 	// A Masker finds the sensitive values in a text, and replaces each by using the Transform for its kind.
-	masker := NewMasker(s.transforms(s.transformForKey(newestKey)))
-	return masker.Text(nil, noField, text)
+	transforms := s.transforms(s.transformForKey(newestKey))
+	transforms.isForStore = false // no search has to find the text again
+	return NewMasker(transforms).Text(nil, noField, text)
 }
 
 // KeyDigest returns a digest in hexadecimal that is as long as the given one, and that only this site can compute.

@@ -26,6 +26,9 @@ type finder struct {
 
 	// isQuick is set if no text is read closely.
 	isQuick bool
+	// readsWrittenForms is set unless the text is sealed for the store. plainMatches counts those found before them.
+	readsWrittenForms bool
+	plainMatches      int
 	// isRevealed is set if the text is a command whose disguises have been undone.
 	isRevealed bool
 	level      int // the number of outer finders

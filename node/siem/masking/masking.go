@@ -130,6 +130,12 @@ func (s *Service) Sealing() func() victorialogs.ValueEncryptor {
 	return func() victorialogs.ValueEncryptor { return s.Seals.Sealing() }
 }
 
+// MaskText masks a text that belongs to no event, and that other sites will read. It follows the rules for answers.
+func (s *Service) MaskText(text string) string {
+	const noField event.Name = 0
+	return privacy.NewMasker(s.Answers()).MaskString(noField, text)
+}
+
 // QuoteForAudit formats a query for the audit trail. It encrypts the personal data in the query, so that this data is
 // readable only at this site.
 func (s *Service) QuoteForAudit(expr string) string {

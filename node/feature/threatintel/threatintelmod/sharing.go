@@ -14,7 +14,7 @@ import (
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/feature/threatintel/sharing"
 	"fengsui/node/infra/limits"
-	"fengsui/node/infra/privacy"
+
 	"fengsui/node/siem/alertfeed"
 	"fengsui/node/siem/records"
 	"fengsui/node/soc/triage/grouping"
@@ -41,12 +41,7 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 		Report:    intelCfg.Report,
 		Parent:    func() string { return m.Parent().GetSite() },
 		Children:  m.children,
-		Mask: func(text string) string {
-			// Shared text is masked in the same way as query results.
-			masker := privacy.NewMasker(m.masking.Answers())
-			const noField = 0 // the text is not the value of an event field
-			return string(masker.Text(nil, noField, []byte(text)))
-		},
+		Mask:      m.masking.MaskText,
 	})
 	m.Counter("fengsui_intel_reports_forged_total", "Records of shared intelligence that their origin has not signed.",
 		m.Sharing.Forged.Load)

@@ -18,7 +18,7 @@ import (
 	"fengsui/internal/lazyregexp"
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
-	"fengsui/node/infra/privacy"
+
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/activeplan"
 	"fengsui/node/soc/cases/archive"
@@ -69,11 +69,7 @@ func (m *Module) openCases() error {
 		Verify:        m.verifyDocument,
 		SignReceipt:   func(receipt []byte) ([]byte, error) { return casefile.SignReceipt(receipt, m.Signer()) },
 		AuditApproval: m.Recorder.RecordApproval,
-		Mask: func(text string) string {
-			// Mask personal data by the rules for query answers. The field name 0 means that the text belongs to no
-			// event field.
-			return string(privacy.NewMasker(m.masking.Answers()).Text(nil, 0, []byte(text)))
-		},
+		Mask:          m.masking.MaskText,
 		ClockOffset: func() time.Duration {
 			// This is the difference between this site's clock and its parent's.
 			offset, _ := m.tree.Up.Offset() // the most recent measurement
