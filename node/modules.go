@@ -95,7 +95,7 @@ func assemble(opt Options) *Node {
 	enrichment := addModule(n, enrichmod.New())
 	n.events = addModule(n, eventsmod.New(n.mesh, masking, n.records))
 	n.detection = addModule(n, detectionmod.New(n.tree, n.policy, n.settings, enrichment))
-	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment))
+	blocking := addModule(n, blockingmod.New(n.mesh, n.tree, n.policy, n.settings, enrichment, masking))
 	blocking.Firewall = n.opt.Firewall
 	relays := addModule(n, relaysmod.New(n.tree, enrichment, n.detection))
 	n.alerting = addModule(n, alertingmod.New(masking, enrichment, n.detection))

@@ -106,6 +106,10 @@ func (svc *Service) Decide(ctx context.Context, d Decision) (string, error) {
 
 // draftEntry returns the entry for a decision, and the expired one that must make room for it, or nil.
 func (svc *Service) draftEntry(d Decision, entries map[string]*manualEntry) (_, evicted *manualEntry, err error) {
+	if svc.cfg.Mask != nil {
+		d.Name = svc.cfg.Mask(d.Name)
+		d.Description = svc.cfg.Mask(d.Description)
+	}
 	id := hashKey(d.Key())
 	entry := manualEntry{Head: docstore.Head{ID: id}}
 	if existing := entries[id]; existing != nil {

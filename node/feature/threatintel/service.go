@@ -36,6 +36,8 @@ type Config struct {
 	Site identity.Site
 	Node string
 	Tree *topology.Lineage
+	// Mask hides personal data in what a person writes about an indicator, which the sites below read. It may be nil.
+	Mask func(string) string
 	Dir  string // directory of the parts; created on first use
 	// Docs stores the sources and the manual entries.
 	Docs *docstore.Store

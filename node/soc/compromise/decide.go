@@ -123,6 +123,9 @@ func (svc *Service) checkDecision(snap *snapshot, by triage.Person, verb Verb) e
 // appendActs appends the action to the replicated log of decisions, in one commit. A host has one record for each of
 // its addresses and names, and each record gets its own log entry (an act).
 func (svc *Service) appendActs(ctx context.Context, snap *snapshot, a action) error {
+	if svc.cfg.Mask != nil {
+		a.Text = svc.cfg.Mask(a.Text)
+	}
 	now := time.Now().UTC()
 	if a.Verb == Clean {
 		// Clean covers the host's activity until UpTo. The last alert may be later than now if the clock of the host's

@@ -68,9 +68,11 @@ type AlertFeed interface {
 
 // Config holds the dependencies of a Service. All but Isolations are required.
 type Config struct {
-	Site     identity.Site
-	Tree     *topology.Lineage
-	Clock    Clock
+	Site  identity.Site
+	Tree  *topology.Lineage
+	Clock Clock
+	// Mask hides personal data in the text of a decision, which other sites read. It may be nil.
+	Mask     func(string) string
 	Logger   *slog.Logger
 	Storage  Storage
 	Log      DecisionLog // the replicated log of users' decisions about hosts

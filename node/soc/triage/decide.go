@@ -104,6 +104,9 @@ func refuse(code, format string, args ...any) *Refusal {
 
 // Decide applies a decision to every group that allows it, in one commit.
 func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (Outcome, error) {
+	if svc.cfg.Mask != nil {
+		decision.Text = svc.cfg.Mask(decision.Text)
+	}
 	if err := svc.normalizeDecision(&decision); err != nil {
 		return Outcome{}, err
 	}

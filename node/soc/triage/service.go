@@ -40,6 +40,8 @@ type Config struct {
 	Site   identity.Site
 	Tree   *topology.Lineage // nil derives the tree from the site codes alone
 	Logger *slog.Logger
+	// Mask hides personal data in a note or a reason, which other sites read. It may be nil.
+	Mask   func(string) string
 	Log    actlog.Log
 	Alerts Alerts
 	// CountStored returns how many groups have alerts in the event store from a time on, and before another unless that

@@ -100,6 +100,7 @@ func (m *Module) open(h *module.Host) (err error) {
 		Site:           m.Site,
 		Node:           m.Config.Node,
 		Tree:           &m.Lineage,
+		Mask:           m.masking.MaskText,
 		Dir:            filepath.Join(m.Config.Data, "intel"),
 		Observations:   m.Observations,
 		Documents:      m.PolicyStore(),

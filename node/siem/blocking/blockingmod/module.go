@@ -23,6 +23,7 @@ import (
 	"fengsui/node/siem/blocking/orders"
 	"fengsui/node/siem/enforce"
 	"fengsui/node/siem/enrich/enrichmod"
+	"fengsui/node/siem/masking/maskingmod"
 	"fengsui/node/siem/settings/settingsmod"
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/policy"
@@ -42,6 +43,7 @@ type Module struct {
 	policy *policymod.Module
 	enrich *enrichmod.Module
 
+	masking    *maskingmod.Module
 	settings   *settingsmod.Module
 	views      *lwwstore.Collection[nodeView] // by node
 	hasNewView atomic.Bool
@@ -68,8 +70,11 @@ type Hooks struct {
 }
 
 // New returns the module, not yet open.
-func New(mesh *mesh.Mesh, tree *tree.Tree, policies *policymod.Module, settings *settingsmod.Module, enrich *enrichmod.Module) *Module {
-	m := &Module{mesh: mesh, tree: tree, policy: policies, settings: settings, enrich: enrich}
+func New(
+	mesh *mesh.Mesh, tree *tree.Tree, policies *policymod.Module, settings *settingsmod.Module, enrich *enrichmod.Module,
+	masking *maskingmod.Module,
+) *Module {
+	m := &Module{mesh: mesh, tree: tree, policy: policies, settings: settings, enrich: enrich, masking: masking}
 	policies.Hooks.EnforcementProblem = m.enforcementProblem
 	policies.Hooks.DescribeBlockPlace = func() (policy.Place, error) { return m.Service.DescribePlace() }
 	return m
@@ -128,6 +133,7 @@ func (m *Module) open(h *module.Host) error {
 		WaitApplied: m.WaitApplied,
 		DropActor:   func(ctx context.Context) context.Context { return ledger.WithActor(ctx, ledger.Actor{}, nil) },
 		OnChange:    m.Hooks.OnOrderChange,
+		Mask:        m.masking.MaskText,
 	})
 	m.Service, err = blocking.New(blocking.Config{
 		Site:         m.Site,

@@ -51,6 +51,8 @@ type Config struct {
 	WaitApplied func(context.Context)
 	// DropActor makes a change the node's own in the audit. Programs that link no ledger use this package too.
 	DropActor func(context.Context) context.Context
+	// Mask hides personal data in a reason, which other sites read. It may be nil.
+	Mask func(string) string
 	// OnChange is called after this node has stored a change.
 	OnChange func(context.Context, *Order, Change)
 }
@@ -201,6 +203,9 @@ var ErrTooManyChanges = errors.New("the order has been extended too often: give 
 func (s *Store) Commit(ctx context.Context, change Change, list ...*Order) ([]*Order, error) {
 	change.By.Site = s.cfg.Site
 	change.At = time.Now().UTC()
+	if s.cfg.Mask != nil {
+		change.Reason = s.cfg.Mask(change.Reason)
+	}
 	changes := make([]pendingChange, len(list))
 	for i, o := range list {
 		if (change.Verb == Extend || change.Verb == Remove) && !o.CanBeExtended() {

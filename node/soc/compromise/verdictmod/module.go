@@ -99,6 +99,7 @@ func (m *Module) open(h *module.Host) error {
 		return err
 	}
 	svc, err := compromise.New(compromise.Config{
+		Mask:         m.masking.MaskText,
 		Site:         m.Site,
 		Tree:         &m.Lineage, // the current hierarchy of sites
 		Clock:        m.Clock,

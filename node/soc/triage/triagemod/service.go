@@ -84,6 +84,7 @@ func (m *Module) openTriage() error {
 	// Watch registers the function that reports the current usage of a limit.
 	m.Limits.Watch(limits.TriageBacklog, alerts.Backlog)
 	adapter.Service = triage.New(triage.Config{
+		Mask:               m.masking.MaskText,
 		Site:               m.Site,
 		Tree:               adapter.actLog.Tree,
 		Logger:             adapter.actLog.Logger,
