@@ -21,7 +21,7 @@ import (
 func checkCommand() command.Command {
 	return command.Command{
 		Name:    "compromised check",
-		Args:    "PATH… [--report FILE] [--host NAME] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--rules FILE] [--json]",
+		Args:    "PATH… [--report FILE] [--host NAME] [--home NETWORKS] [--year YEAR] [--zone ZONE] [--rules FILE] [--clear] [--json]",
 		Summary: "check the logs and captures of a suspect machine, without a node",
 		Help: `Runs all built-in detection over EVTX files, text logs, captures and the evidence files of fengsui-check,
 also in folders and archives (zip, 7z, RAR, tar.gz).
@@ -34,6 +34,7 @@ The exit code is 1 if something could not be read or understood. It does not dep
 --year YEAR       the year of the last line of each log that names none; default: guessed from the files
 --zone ZONE       the zone of times that name none, such as +08:00 or UTC; default: guessed from the files
 --rules FILE      also apply a site's indicators and rules: fengsui-rules.json, from "compromised program"
+--clear           show passwords in the excerpts
 
     fengsui compromised check pc-17-logs.zip --report pc-17.html`,
 		Run: runCheck,
@@ -50,6 +51,7 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 	year := f.Int("year", 0, "")
 	zone := f.String("zone", "", "")
 	rulesPath := f.String("rules", "", "")
+	showsSecrets := f.Bool("clear", false, "")
 	// At least one path is required, and -1 means that there is no maximum.
 	if err := f.ParseArgs(args, 1, -1, "files or folders"); err != nil {
 		return err
@@ -62,6 +64,7 @@ func runCheck(ctx context.Context, e command.Env, args []string) error {
 		return err
 	}
 	cfg := filecheck.Config{HomeNet: *home, Host: hostName, Year: *year, Zone: *zone, InspectCapture: sensor.InspectCapture}
+	cfg.ShowsSecrets = *showsSecrets
 	if err := cfg.CheckClock(); err != nil {
 		return command.Usagef("%v", err)
 	}

@@ -65,6 +65,8 @@ type Config struct {
 	Year  int
 	Zone  string
 	Rules *SiteRules // applied besides the built-in detection; may be nil
+	// ShowsSecrets keeps passwords in the excerpts. People pass a result on, so they are hidden by default.
+	ShowsSecrets bool
 	// ScratchDir takes a temporary file. The default is the system's folder for those.
 	ScratchDir string `json:"-"`
 	// InspectCapture runs a capture through an engine. If it is nil, captures are not read.
@@ -156,6 +158,7 @@ func newChecker(cfg Config, runs *runStore, workerCount int) (*checker, error) {
 		factRuns: &runStore{dir: cfg.ScratchDir},
 		freeJobs: make(chan *job, 2*queuedJobsPerWorker*workerCount),
 	}
+	c.findings.showsSecrets = cfg.ShowsSecrets
 	c.copies = newCopyTable()
 	c.guesser, err = newGuesser(cfg)
 	if err != nil {

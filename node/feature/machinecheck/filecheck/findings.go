@@ -15,6 +15,7 @@ import (
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/webattack"
 	"fengsui/capture/event"
+	"fengsui/node/infra/privacy"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/soc/compromise"
 	"fengsui/node/soc/triage"
@@ -42,7 +43,8 @@ const localSite = "000000"
 type findings struct {
 	known alertcodec.Known // labels alerts with the attacker, the victim and the asset
 
-	machines *machines
+	machines     *machines
+	showsSecrets bool
 
 	mu sync.Mutex
 	// held keeps the alerts until all files have been read, because only then is it known whose they are. After that,
@@ -337,7 +339,7 @@ func (f *findings) addToRow(key rowKey, g *triage.Group, a *alert.Alert, e *even
 		row.Proves = example.proves
 		row.Account = shorten(g.Account)
 		row.Peer = peerOf(g)
-		row.Excerpt = excerptOf(a, e)
+		row.Excerpt = f.quoteEvent(a, e)
 	}
 	row.commands = triage.MergeCommands(row.commands, compromise.RolloutCommands(g))
 	row.Count += g.Count
@@ -443,11 +445,11 @@ var tellingFields = []string{
 	"ProcessName",
 }
 
-// excerptOf returns the part of an alert's event that shows a person what happened.
-func excerptOf(a *alert.Alert, e *event.Event) Text {
+// quoteEvent returns the part of an alert's event that shows a person what happened.
+func (f *findings) quoteEvent(a *alert.Alert, e *event.Event) Text {
 	if why := a.Metadata[scenario.LabelWhy]; len(why) > 0 && a.Detector == scenario.Name {
 		whyZH := a.Metadata[scenario.LabelWhyZH]
-		return Text{ZH: shorten(strings.Join(whyZH, "；")), EN: shorten(strings.Join(why, "; "))}
+		return Text{ZH: f.quote(strings.Join(whyZH, "；")), EN: f.quote(strings.Join(why, "; "))}
 	}
 	if e != nil && isInventory(e) {
 		return describeItem(e)
@@ -467,8 +469,16 @@ func excerptOf(a *alert.Alert, e *event.Event) Text {
 	case e.Kind == kindAudit:
 		text = cmp.Or(e.Text(event.ProcessCommandLine), text) // auditd spreads a command over several lines
 	}
-	text = shorten(text)
+	text = f.quote(text)
 	return Text{ZH: text, EN: text}
+}
+
+// quote hides secrets before it shortens a text, because one that is cut in two would not be recognised.
+func (f *findings) quote(text string) string {
+	if !f.showsSecrets {
+		text = privacy.HideSecrets(text)
+	}
+	return shorten(text)
 }
 
 func describeWindowsEvent(e *event.Event) string {
