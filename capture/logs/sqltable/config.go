@@ -10,9 +10,8 @@ import (
 	"time"
 
 	"github.com/go-sql-driver/mysql"
-	_ "github.com/jackc/pgx/v5/stdlib"  // registers pgx
-	_ "github.com/microsoft/go-mssqldb" // registers sqlserver
-	_ "modernc.org/sqlite"              // registers sqlite
+	_ "github.com/jackc/pgx/v5/stdlib" // registers pgx
+	_ "modernc.org/sqlite"             // registers sqlite
 
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/sqltable/unixodbc"
@@ -68,7 +67,7 @@ func (c *Config) Settings() []logs.Setting {
 		{Name: "database", Doc: "database on the server", To: &c.Database},
 		{Name: "user", Doc: "to log in as; it needs to read the table and nothing else", To: &c.User},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
-		{Name: "tls", Doc: "the server speaks TLS with a certificate this machine believes", To: &c.TLS},
+		{Name: "tls", Doc: "require TLS with a certificate that this machine trusts; otherwise TLS is used where it is offered", To: &c.TLS},
 		{Name: "table", Doc: "table or view, with its schema", To: &c.Table, Check: checkName},
 		{Name: "column", Doc: "number or time that grows from row to row", To: &c.Column, Check: checkName},
 		{Name: "every", Doc: "how often to look for new rows", To: &c.Every},
@@ -149,6 +148,8 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		m.Loc = zone
 		if c.TLS {
 			m.TLSConfig = "true"
+		} else {
+			m.TLS, m.AllowFallbackToPlaintext = newUnverifiedTLS(), true
 		}
 		// A connection string can name only the zones of the time zone database.
 		connector, err := mysql.NewConnector(m)
@@ -157,15 +158,10 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		}
 		return sql.OpenDB(connector), nil
 	case SQLServer:
-		encrypt := "disable"
-		if c.TLS {
-			encrypt = "true"
-		}
-		u.Scheme, u.RawQuery = "sqlserver", url.Values{"database": {c.Database}, "encrypt": {encrypt}}.Encode()
-		return sql.Open("sqlserver", u.String())
+		return openSQLServer(u, c.Database, c.TLS)
 	}
 	// The remaining driver is PostgreSQL.
-	mode := "disable"
+	mode := "prefer"
 	if c.TLS {
 		mode = "verify-full"
 	}
