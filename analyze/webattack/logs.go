@@ -86,11 +86,34 @@ func (s *scanner) scanEventURL(e *event.Event) {
 }
 
 func (s *scanner) scanEventHeadersAndBody(e *event.Event) {
-	s.scanHeader("User-Agent", s.unescapeField(stringField(e, event.UserAgentOriginal)))
-	s.scanHeader("Referer", s.unescapeField(stringField(e, event.HTTPRequestReferrer)))
+	if e.Kind != "modsecurity" || !s.scanAuditedHeaders(stringField(e, event.EventOriginal)) {
+		s.scanHeader("User-Agent", s.unescapeField(stringField(e, event.UserAgentOriginal)))
+		s.scanHeader("Referer", s.unescapeField(stringField(e, event.HTTPRequestReferrer)))
+	}
 	if body := stringField(e, event.HTTPRequestBodyContent); body != "" {
 		s.scanBody(body, stringField(e, event.HTTPRequestMIMEType))
 	}
+}
+
+// scanAuditedHeaders scans all headers in a record of ModSecurity's audit log, and reports whether it has any.
+func (s *scanner) scanAuditedHeaders(record string) (hasHeaders bool) {
+	_, section, _ := strings.Cut(record, "-B--")
+	lineNumber := 0
+	for line := range strings.Lines(strings.TrimLeft(section, "\r\n")) {
+		lineNumber++
+		if lineNumber == 1 { // the request line
+			continue
+		}
+		name, value, isHeader := strings.Cut(line, ":")
+		if !isHeader {
+			break
+		}
+		value = strings.TrimSpace(value)
+		s.scanHeaderName(name, value)
+		s.scanHeader(name, value)
+		hasHeaders = true
+	}
+	return hasHeaders
 }
 
 // endEvent frees the decoded fields of an event, and returns the attacks that were found.

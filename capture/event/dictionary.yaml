@@ -856,3 +856,4 @@ fengsui.host.role: {type: text, means: "what the host's logs show it to be: doma
 fengsui.powershell.preceding_text: {type: text, means: "of a later part of a script block: the blocks and the statement that earlier parts have left open"}
 fengsui.file.previous_path: {type: text, means: "of a file that was renamed"}
 fengsui.process.pipeline: {type: text, means: "of a Linux process: the pipeline that it seems to form with a sibling"}
+fengsui.time.uncorrected: {type: text, means: "the time that a sender gave, where whole hours were corrected"}

@@ -771,6 +771,7 @@ const (
 	PowershellPrecedingText
 	FilePreviousPath
 	ProcessPipeline
+	TimeUncorrected
 )
 
 // names are the texts by number. Never written.
@@ -1541,6 +1542,7 @@ var names = [...]string{
 	PowershellPrecedingText:               "fengsui.powershell.preceding_text",
 	FilePreviousPath:                      "fengsui.file.previous_path",
 	ProcessPipeline:                       "fengsui.process.pipeline",
+	TimeUncorrected:                       "fengsui.time.uncorrected",
 }
 
 // kinds are the types of values by number, where they are not one text. Never written.

@@ -59,7 +59,8 @@ type Memory struct {
 	mu            sync.RWMutex
 	gbk           map[stream]bool
 	layouts       map[stream]*layoutEntry
-	layoutChanges atomic.Uint64 // counts layout changes
+	layoutChanges atomic.Uint64     // counts layout changes
+	splitCommands map[stream]string // the last long command of each user of sudo
 
 	// previous holds the last syslog line of each host, to resolve the notice "last message repeated".
 	previous previousLines

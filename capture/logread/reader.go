@@ -215,6 +215,9 @@ func (r *Reader) parseText(line []byte, e *event.Event) Result {
 		e.Uint(event.EventCount, count)
 	}
 	r.addEnvelope(e)
+	if e.Kind == "sudo" || e.Kind == "sudo-continued" {
+		r.joinSudoCommand(line, e)
+	}
 	if e.Kind == kindAudit && bsdRepeatCount == 0 {
 		r.setInterpretedAuditTime(line, e)
 		// auditd describes one system call in several lines. Collect their fields in the event of the last line.

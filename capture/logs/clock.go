@@ -1,6 +1,7 @@
 package logs
 
 import (
+	"cmp"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -35,17 +36,65 @@ type offsetTracker struct {
 	lastSeen           time.Time
 }
 
-// RecordTimestamp records the timestamp at of a line that arrived at now. assumed is the time zone that was assumed for
-// the timestamp, or nil if the timestamp named its own zone.
-func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
-	c, skew := &s.clockOffset, at.Sub(now)
+// RecordTimestamp records the timestamp at of a line that arrived at now, and returns the line's true time. assumed is
+// the time zone that was assumed for the timestamp, or nil if the timestamp named its own zone.
+func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) time.Time {
+	assumed = cmp.Or(assumed, s.fieldZone.Load())
+	skew := at.Sub(now)
 	// hours stays 0 unless the skew is within offsetTolerance of a whole number of hours, and is less than 23 hours.
 	hours := 0
-	if skew.Abs() > time.Hour-offsetTolerance && skew.Abs() < 23*time.Hour {
-		if rounded := skew.Round(time.Hour); (skew - rounded).Abs() <= offsetTolerance {
-			hours = int(rounded / time.Hour)
+	if rounded := skew.Round(time.Hour); (skew-rounded).Abs() <= offsetTolerance && skew.Abs() < 23*time.Hour {
+		hours = int(rounded / time.Hour)
+	} else if skew < 0 {
+		s.correction.lastLate.Store(now.UnixNano())
+	}
+	if hours != 0 && s.correction.shouldCorrect(hours, at, now, assumed) {
+		at = at.Add(-time.Duration(hours) * time.Hour)
+		hours = 0
+	}
+	s.clockOffset.record(hours, at, now, assumed)
+	return at
+}
+
+// AssumeZone says that an input has read the times of its events in a zone that they do not name.
+func (s *Sender) AssumeZone(zone *time.Location) { s.fieldZone.Store(zone) }
+
+// corrector decides whether lines that are off by whole hours are the present ones of a wrong clock.
+type corrector struct {
+	lastLate atomic.Int64 // when the last line arrived that was late by any other time, in nanoseconds since 1970
+
+	mu          sync.Mutex
+	hours       int
+	first, last time.Time // the arrivals of the present run of lines with that offset
+}
+
+// A backlog passes through each whole hour too. It has lines of other ages around those, and does not stay there.
+const (
+	minSteadyTime = 2*offsetTolerance + time.Minute
+	maxRunPause   = 2 * 24 * time.Hour
+)
+
+func (c *corrector) shouldCorrect(hours int, at, now time.Time, assumed *time.Location) bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	lastLate := time.Unix(0, c.lastLate.Load())
+	if hours != c.hours || now.Sub(c.last) > maxRunPause || !lastLate.Before(c.first) {
+		c.hours, c.first = hours, now
+	}
+	c.last = now
+	if now.Sub(lastLate) < minSteadyTime {
+		return false
+	}
+	// So many devices write UTC without a zone that their first line is enough.
+	if assumed != nil {
+		if _, east := at.In(assumed).Zone(); east == -hours*3600 {
+			return true
 		}
 	}
+	return now.Sub(c.first) >= minSteadyTime
+}
+
+func (c *offsetTracker) record(hours int, at, now time.Time, assumed *time.Location) {
 	if hours == 0 && c.score.Load() == 0 {
 		return
 	}
@@ -66,7 +115,7 @@ func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) {
 	}
 }
 
-// ClockOffset returns the whole-hour offset of the sender's recent timestamps, or the zero value if there is none.
+// ClockOffset returns the whole-hour offset of the recent timestamps that were not corrected, or the zero value.
 func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
 	c := &s.clockOffset
 	c.mu.Lock()

@@ -26,6 +26,8 @@ type Sender struct {
 	OnLoss func(lines uint64) // called by CountLost; may be nil
 
 	clockOffset offsetTracker
+	correction  corrector
+	fieldZone   atomic.Pointer[time.Location] // see AssumeZone
 
 	lines, bytes, shed, truncated, unparsed atomic.Uint64
 

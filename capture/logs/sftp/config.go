@@ -45,7 +45,7 @@ func (c *Config) Settings() []logs.Setting {
 		{Name: "key_file", Doc: "private key of that user", To: &c.Key, File: true},
 		{Name: "known_hosts", Doc: "file with the server's key, as ssh-keyscan writes it", To: &c.Hosts, File: true},
 		{Name: "legacy_algorithms", Doc: "also offer weak SSH key exchanges and ciphers", To: &c.LegacyAlgorithms},
-		{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: func(s string) string {
+		{Name: "paths", Doc: "files, with * and ? as in a shell, and ** for up to 8 folders", To: &c.Paths, Check: func(s string) string {
 			if _, err := path.Match(s, ""); err != nil || s == "" {
 				return "is no pattern; write such as /var/log/*.log"
 			}

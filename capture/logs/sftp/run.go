@@ -39,7 +39,7 @@ func (c *Config) connect(ctx context.Context) (*remoteFiles, error) {
 		return nil, fmt.Errorf("log in to %s: %w", c.Address, err)
 	}
 	_ = raw.SetDeadline(time.Time{})
-	s := &remoteFiles{conn: conn, paths: c.Paths}
+	s := &remoteFiles{conn: conn, paths: tail.ExpandFolders(c.Paths)}
 	s.client, err = sftp.NewClient(s.conn)
 	if err != nil {
 		_ = s.conn.Close()

@@ -42,7 +42,7 @@ func (c *Config) Settings() []logs.Setting {
 		{Name: "share", Doc: "name of the share", To: &c.Share},
 		{Name: "user", Doc: "to log in as", To: &c.User},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
-		{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: func(s string) string {
+		{Name: "paths", Doc: "files, with * and ? as in a shell, and ** for up to 8 folders", To: &c.Paths, Check: func(s string) string {
 			if _, err := path.Match(s, ""); err != nil || !fs.ValidPath(s) || strings.Contains(s, `\`) {
 				return "is no pattern inside the share; write such as W3SVC1/*.log"
 			}

@@ -44,7 +44,7 @@ func (c *Config) connect(ctx context.Context) (*share, error) {
 		_ = conn.Close()
 		return nil, fmt.Errorf("log in to %s: %w", c.Address, err)
 	}
-	return &share{conn: conn, files: files, paths: c.Paths}, nil
+	return &share{conn: conn, files: files, paths: tail.ExpandFolders(c.Paths)}, nil
 }
 
 func (c *Config) mount(ctx context.Context, conn net.Conn, password string) (*smb2.Share, error) {

@@ -170,6 +170,7 @@ func (p *pass) storeIfNew(scanned []any, k key, id uint64, isFirstCopy bool) err
 	}
 	resolved := p.table.resolveTimes(scanned, p.zone)
 	p.sender.SetTag(id)
+	p.sender.AssumeZone(p.zone)
 	err := p.out.Event(p.sender, func(e *event.Event) error {
 		if at, ok := findEventTime(resolved, p.table.keyColumn, p.zone); ok {
 			e.Time = at.UnixNano()

@@ -1,6 +1,7 @@
 package tail
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ func New() *Config { return &Config{Rules: DefaultRules()} }
 // Settings implements logs.Input.
 func (c *Config) Settings() []logs.Setting {
 	return append([]logs.Setting{
-		{Name: "paths", Doc: "files, with * and ? as in a shell", To: &c.Paths, Check: checkPath},
+		{Name: "paths", Doc: "files, with * and ? as in a shell, and ** for up to 8 folders", To: &c.Paths, Check: checkPath},
 	},
 		c.Rules.Settings()...)
 }
@@ -92,7 +93,7 @@ func checkPath(s string) string {
 	if !filepath.IsAbs(s) {
 		return "is no whole path; begin with /"
 	}
-	return checkPattern(s)
+	return cmp.Or(CheckFolders(s), checkPattern(s))
 }
 
 // Check implements logs.Input.
@@ -113,9 +114,10 @@ func (r *Rules) Check() string {
 
 // Run implements logs.Input.
 func (c *Config) Run(ctx context.Context, in logs.Intake) error {
-	var place Place = localFiles(c.Paths)
+	files := localFiles(ExpandFolders(c.Paths))
+	var place Place = files
 	if c.scope != nil {
-		place = confinedFiles{localFiles: localFiles(c.Paths), scope: c.scope}
+		place = confinedFiles{localFiles: files, scope: c.scope}
 	}
 	return Follow(ctx, in, budgetedFiles{Place: place, account: descriptors.NewAccount(descriptors.Files)}, c.Rules)
 }

@@ -82,7 +82,7 @@ func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bo
 	inCompleteArchive := s.isArchive && !part.archiveTruncated
 	idleTime := time.Duration(s.idlePolls) * f.rules.Every
 	rotatedAndIdle := s.Path != s.unrotatedPath && s.wasRotated && idleTime >= rotatedIdleTimeout
-	final := goneForGood || inCompleteArchive || rotatedAndIdle
+	final := goneForGood || inCompleteArchive || rotatedAndIdle || !s.isArchive && idleTime >= chooseLastLineDelay(s.Size)
 	// firstLine, if set, matches the first line of a multi-line record. Skip is set while the rest of a truncated
 	// record is being dropped.
 	splitter := logfile.Splitter{Form: part.encoding, First: f.firstLine, Skip: part.Skip}
@@ -114,6 +114,16 @@ func (f *follower) read(s *followedFile, part *filePart, lastRead bool) (more bo
 		}
 	}
 	return true, nil
+}
+
+// chooseLastLineDelay returns how long a file must be still before a last line without a line break counts as complete.
+// A writer that buffers its output stops at the end of a block, and may go on much later.
+func chooseLastLineDelay(size int64) time.Duration {
+	const blockBytes = 512
+	if size%blockBytes == 0 {
+		return time.Hour
+	}
+	return 15 * time.Second
 }
 
 // verify returns errReplaced if the content of r no longer matches the checksums in the mark.

@@ -2,6 +2,7 @@ package tail
 
 import (
 	"path"
+	"strings"
 
 	"fengsui/internal/lazyregexp"
 )
@@ -38,6 +39,35 @@ func Match(pattern, file string) (matches, rotated bool) {
 	}
 	rotated = matchesName(unrotatedPath(file)) || matchesName(packedSuffix.ReplaceAllString(file, ""))
 	return rotated, rotated
+}
+
+// maxFolderDepth is how many levels of folders ** stands for.
+const maxFolderDepth = 8
+
+// ExpandFolders returns patterns in which a folder named ** is replaced by each number of folders, none included.
+func ExpandFolders(patterns []string) (expanded []string) {
+	for _, pattern := range patterns {
+		if strings.HasSuffix(pattern, "/**") {
+			pattern += "/*"
+		}
+		before, after, hasAnyDepth := strings.Cut("/"+pattern, "/**/")
+		if !hasAnyDepth {
+			expanded = append(expanded, pattern)
+			continue
+		}
+		for depth := range maxFolderDepth + 1 {
+			expanded = append(expanded, (before + strings.Repeat("/*", depth) + "/" + after)[1:])
+		}
+	}
+	return expanded
+}
+
+// CheckFolders returns a message if a pattern has a ** that [ExpandFolders] does not read, and "" otherwise.
+func CheckFolders(pattern string) string {
+	if strings.Count(pattern, "**") > 1 {
+		return "has ** more than once"
+	}
+	return ""
 }
 
 // WidenGlob returns a wider glob pattern that matches every file that Match can accept for pattern.

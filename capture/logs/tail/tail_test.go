@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"fengsui/capture/logs/logfile"
@@ -172,6 +173,35 @@ func FuzzLines(f *testing.F) {
 		}
 		if len(b) < 60000 && clean(got) != clean(b) {
 			t.Errorf("%q became %q", b, got)
+		}
+	})
+}
+
+func TestTwoStarsStandForAnyFolders(t *testing.T) {
+	f := folder{t, t.TempDir()}
+	if err := os.MkdirAll(filepath.Join(f.dir, "web", "2027"), 0o700); err != nil {
+		t.Fatal(err)
+	}
+	f.add("a.log", "top\n")
+	f.add("web/a.log", "shallow\n")
+	f.add("web/2027/a.log", "deep\n")
+	in := logstest.New(t)
+	in.Start(config(f, func(c *Config) { c.Paths = []string{f.dir + "/**/*.log"} }))
+	if got := slices.Sorted(slices.Values(texts(in.Lines(3)))); !slices.Equal(got, []string{"deep", "shallow", "top"}) {
+		t.Errorf("got %q, want the line of each file", got)
+	}
+}
+
+func TestALastLineWithoutABreakIsReadOnceTheFileIsStill(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		f := folder{t, t.TempDir()}
+		f.add("a.log", "first\nlast")
+		in := logstest.New(t)
+		in.Start(config(f, func(c *Config) { c.Every = time.Second }))
+		<-time.After(20 * time.Second)
+		f.add("a.log", "next\n")
+		if got := texts(in.Lines(3)); !slices.Equal(got, []string{"first", "last", "next"}) {
+			t.Errorf("got %q, want each line once", got)
 		}
 	})
 }

@@ -13,6 +13,13 @@ fields: {event.category: =process, event.kind: =event, event.outcome: "@case", u
   process.working_directory: PWD, fengsui.tty: TTY, event.reason: reason}
 logsource: {product: linux, service: sudo}
 ---
+# A further part of a long command. The reader joins it to those before it.
+pack: sudo-continued
+programs: [sudo]
+read: "{user:word} : (command continued) {command}"
+fields: {event.category: =process, event.kind: =event, user.name: user, process.command_line: command}
+logsource: {product: linux, service: sudo}
+---
 # sudo's own log file, which has no host and no program, and wraps its lines.
 pack: sudo-file
 marker: [" : TTY=", " : HOST=", " : PWD=", " ; TTY=", " ; PWD="]

@@ -109,6 +109,10 @@ func convertDescribed(lines []string, c *converter) {
 		if name == "Source" {
 			r.provider = strings.TrimSpace(value)
 		}
+		// wevtutil prints local time, and newer versions end it with a Z all the same.
+		if name == "Date" && strings.HasPrefix(lines[0], "Event[") {
+			value = strings.TrimSuffix(strings.TrimSpace(value), "Z")
+		}
 		if name != "Description" && name != "描述" {
 			r.setPart(name, value)
 			continue

@@ -22,10 +22,11 @@ const (
 type record struct {
 	time, id, provider, channel, computer, number, message string
 
-	isWrapped bool         // a console has broken the long lines of the message
-	xml       string       // the whole event, if the export has it
-	data      []namedValue // the event's own values
-	values    []namedValue // further columns, which may be the event's or the exporter's
+	hasOwnTime bool         // time is from the event's header
+	isWrapped  bool         // a console has broken the long lines of the message
+	xml        string       // the whole event, if the export has it
+	data       []namedValue // the event's own values
+	values     []namedValue // further columns, which may be the event's or the exporter's
 }
 
 type namedValue struct{ name, text string }
@@ -42,8 +43,13 @@ func (r *record) setPart(name, text string) bool {
 		}
 	}
 	switch name {
-	case "timecreated", "timegenerated", "systemtime", "timestamp", "time", "date", "datetime", "dateandtime", "eventtime",
-		"日期", "日期和时间":
+	case "timecreated", "timegenerated", "systemtime":
+		// The event's own time replaces that at which a collector got it.
+		if !r.hasOwnTime && strings.TrimSpace(text) != "" {
+			r.time, r.hasOwnTime = "", true
+		}
+		part = &r.time
+	case "timestamp", "time", "date", "datetime", "dateandtime", "eventtime", "日期", "日期和时间":
 		part = &r.time
 	case "eventid", "eventcode", "事件id":
 		part = &r.id

@@ -2,6 +2,8 @@ package collector
 
 import (
 	"errors"
+	"os"
+	"path/filepath"
 	"sync"
 	"time"
 
@@ -106,7 +108,11 @@ func (w *worker) finish(from *logs.Sender, raw []byte, result logread.Result, pa
 	}
 	// Track the sender's clock, except for flows: a flow's time is its start, so it says nothing about that clock.
 	if e.Time != 0 && e.Class != event.ClassTraffic {
-		from.RecordTimestamp(time.Unix(0, e.Time), now, w.reader.AssumedZone())
+		given := e.When()
+		if at := from.RecordTimestamp(given, now, w.reader.AssumedZone()); !at.Equal(given) {
+			e.Time = at.UnixNano()
+			e.Str(event.TimeUncorrected, given.UTC().Format(time.RFC3339Nano))
+		}
 	}
 	return w.countAndAdd(from, len(raw), now)
 }
@@ -167,6 +173,9 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 	if e.Find(event.Sender) == nil { // already set only by an agent, to name the source file
 		e.Str(event.Sender, from.Name)
 	}
+	if from.Kind == "file" && e.Kind == "auditd" && e.Find(event.HostName) == nil && e.Find(event.HostHostname) == nil {
+		e.Str(event.HostName, nameHostOfFile(from))
+	}
 	if from.Unit != "" && e.Find(event.OrganizationName) == nil {
 		e.Str(event.OrganizationName, from.Unit)
 	}
@@ -190,6 +199,17 @@ func (w *worker) add(from *logs.Sender, now time.Time) error {
 		return w.flushBatch()
 	}
 	return nil
+}
+
+var readHostname = sync.OnceValues(os.Hostname)
+
+// nameHostOfFile returns the host of a followed audit log, whose records name none. A log in any other folder than this
+// machine's own is a copy, for which the input's name stands.
+func nameHostOfFile(file *logs.Sender) string {
+	if name, err := readHostname(); err == nil && filepath.Dir(file.Name) == "/var/log/audit" {
+		return name
+	}
+	return file.Input
 }
 
 // flushAndUnlock flushes the batch if it was started at or before cutoff, and unlocks the worker, which the caller has

@@ -79,7 +79,7 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 	from := c.inputs[0].Sender("utc", netip.Addr{})
 	for range 6 {
 		if err := o.Event(from, func(e *event.Event) error {
-			line = fmt.Sprintf(`{"message":"%s gw sshd[811]: %s"}`, time.Now().UTC().Format(time.Stamp), guess)
+			line = fmt.Sprintf(`{"message":"%s gw sshd[811]: %s"}`, time.Now().In(time.FixedZone("", 3600)).Format(time.Stamp), guess)
 			err := new(event.Reader).Object(e, []byte(line))
 			logs.AddTimeAndOriginal(e, []byte(line))
 			return err
@@ -87,7 +87,7 @@ func TestLinesInWrappersAndEncodings(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
-	if got := from.Status().Clock; got != (logs.ClockOffset{Hours: -8, Zone: "+00:00"}) {
-		t.Errorf("a sender in UTC: %+v", got)
+	if got := from.Status().Clock; got != (logs.ClockOffset{Hours: -7, Zone: "+01:00"}) {
+		t.Errorf("a sender in another zone: %+v", got)
 	}
 }

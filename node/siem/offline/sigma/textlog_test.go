@@ -43,6 +43,17 @@ func TestTextExportsOfWindowsLogs(t *testing.T) {
 				"winlog.event_data.Properties": "%%7688\n\t\tSome Right",
 			},
 		},
+		"wevtutil's local time with a Z": {
+			"", "Event[0]\n  Log Name: Security\n  Source: Microsoft-Windows-Security-Auditing\n  Date: 2026-03-02T18:00:00.0000000Z\n" +
+				"  Event ID: 4688\n  Computer: pc1\n  Description: \nA new process has been created.\n\tNew Process Name:\tC:\\a.exe\n\n",
+			map[string]string{"process.name": "a.exe"},
+		},
+		"Wazuh, which has got it later": {
+			"", `{"timestamp":"2026-03-02T21:30:05.120+0800","agent":{"name":"pc1"},"data":{"win":{"system":{"eventID":"4688",` +
+				`"providerName":"Microsoft-Windows-Security-Auditing","systemTime":"2026-03-02T10:00:00Z","channel":"Security"},` +
+				`"eventdata":{"commandLine":"a.exe b"}}}}` + "\n",
+			map[string]string{"process.command_line": "a.exe b"},
+		},
 		"Chinese CSV": {
 			"级别,日期和时间,来源,事件 ID,任务类别\n",
 			"信息,2026/3/2 18:00:00,Microsoft-Windows-Security-Auditing,4688,进程创建,\"已创建新进程。\n\n" +
