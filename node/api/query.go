@@ -57,15 +57,14 @@ type QueryResult struct {
 
 // QueryNote explains why statistics or a list of values are approximate.
 type QueryNote struct {
-	Code string `json:"code" doc:"too_many_groups, too_many_values, estimated_count, estimated_quantile, masked_values, uncertain_list or per_node"` //nolint:lll // a tag cannot be wrapped
+	Code string `json:"code" doc:"too_many_groups, too_many_values, estimated_count, estimated_quantile, masked_values or uncertain_list"`
 	Site string `json:"site,omitempty" doc:"the site that it is about, if any"`
 	Text string `json:"text"`
 }
 
-// QueryWarning explains why a result may differ from the one intended. The code "narrow_negation" means that a negated
-// Chinese word or network excludes only whole-word matches.
+// QueryWarning explains why a result may differ from the one intended.
 type QueryWarning struct {
-	Code       string `json:"code" doc:"unknown_field, narrow_negation, read_as_text, other_field or other_spelling"`
+	Code       string `json:"code" doc:"unknown_field, read_as_text, other_field or other_spelling"`
 	Term       string `json:"term" doc:"the field or the word of the query"`
 	Suggestion string `json:"suggestion,omitempty" doc:"what to write in its place"`
 	Text       string `json:"text"`

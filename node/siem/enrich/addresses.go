@@ -123,7 +123,32 @@ func (ad *Addresses) BelongsToSite(a netip.Addr) bool {
 func (ad *Addresses) Seen() *asset.Seen { return ad.seen }
 
 // Tag adds the asset and first-seen information of an event's addresses. Unlike TagTraffic, it adds no locations.
-func (ad *Addresses) Tag(e *event.Event) { asset.Tag(e, ad.Assets, ad.seen) }
+func (ad *Addresses) Tag(e *event.Event) {
+	asset.Tag(e, ad.Assets, ad.seen)
+	ad.tagDirection(e)
+}
+
+// tagDirection gives a direction to an event without zones that has a public address of the home network. Hunts take
+// only private addresses for the site's own by themselves.
+func (ad *Addresses) tagDirection(e *event.Event) {
+	source, destination := e.FindAddress(event.SourceIP), e.FindAddress(event.DestinationIP)
+	if !source.IsValid() || !destination.IsValid() {
+		return
+	}
+	isPublicHome := func(a netip.Addr) bool { return a.IsGlobalUnicast() && !a.IsPrivate() && ad.InHomeNet(a) }
+	isFromHome, isToHome := isPublicHome(source), isPublicHome(destination)
+	if !isFromHome && !isToHome || e.Find(event.NetworkDirection) != nil {
+		return
+	}
+	switch {
+	case !isFromHome && !source.IsPrivate():
+		e.Str(event.NetworkDirection, "inbound")
+	case !isToHome && !destination.IsPrivate() && destination.IsGlobalUnicast():
+		e.Str(event.NetworkDirection, "outbound")
+	default:
+		e.Str(event.NetworkDirection, "internal")
+	}
+}
 
 // Save writes the first-seen times to their file.
 func (ad *Addresses) Save() error {

@@ -74,11 +74,11 @@ func (s *storedDashboard) isVisibleTo(account uint32) bool { return s.Shared || 
 func (s *storedDashboard) viewFor(account uint32) Dashboard {
 	d := s.Dashboard
 	d.Mine = s.Owner == account
-	if s.Syntax == 0 {
+	if s.Syntax < logsql.Revision {
 		d.Panels = slices.Clone(d.Panels)
 		for i := range d.Panels {
 			chart := &d.Panels[i].Chart
-			chart.Expr = logsql.PreserveMeaning(chart.Store, chart.Expr)
+			chart.Expr = logsql.PreserveMeaning(chart.Store, chart.Expr, s.Syntax)
 		}
 	}
 	return d

@@ -6,7 +6,7 @@
 # fold names the fields whose paths are counted without letter case, profile and version; see fold.go.
 
 filters:
-  # network.direction is known only where zones are defined, so private addresses count as inside too.
+  # network.direction is known only for zones and for public addresses of the home network, so private addresses count as inside too.
   outbound: >-
     (network.direction:=outbound or source.ip:~`^(10|192\.168|172\.(1[6-9]|2\d|3[01]))\.|^f[cd]`) !network.direction:=internal
     !destination.ip:~`^(10|127|169\.254|192\.168|172\.(1[6-9]|2\d|3[01])|22[4-9]|2[3-5]\d)\.|^f[c-f]`

@@ -27,33 +27,53 @@ const finishTimeout = 5 * time.Second
 // PlanStatistics marks q as grouped if it has pipes whose results must be merged from several sources. hasOtherStores
 // reports whether other nodes of the asking site store events. The error says why the query cannot be answered.
 func PlanStatistics(q *wire.Query, hasOtherStores bool) error {
-	if !HasPipes(q.GetStore(), q.GetExpr()) {
+	if !strings.ContainsAny(q.GetExpr(), "|｜") {
 		return nil
-	}
-	if q.GetFigure() != nil || q.GetAfter() != nil {
-		return errors.New(pipedAggregateText)
 	}
 	isOneStore := !q.GetSubtree() && q.GetScope() == q.GetAsker() && q.GetStore() != All
 	isAlerts := q.GetStore() == "" || q.GetStore() == Alerts
-	if isOneStore && !isAlerts && !hasOtherStores {
-		return nil
+	isOneEngine := isOneStore && (isAlerts || !hasOtherStores)
+	err := planPipes(q, isOneStore, isOneEngine, isAlerts)
+	if refusal, ok := errors.AsType[*logsql.NotMergeableError](err); ok {
+		refusal.IsAcrossNodes = isOneStore
 	}
-	if _, err := groups.ParsePlan(q.GetExpr()); err != nil {
-		if isOneStore { // the engine computes it alone
-			return nil
-		}
-		return err
-	}
-	q.Grouped = true
-	q.Limit = 0
-	return nil
+	return err
 }
 
-// IsComputedPerNode reports whether a planned query has pipes that each node runs on its own events, so that the answer
-// only puts their rows together.
-func IsComputedPerNode(q *wire.Query, hasOtherStores bool) bool {
-	isSpread := hasOtherStores && (q.GetStore() == Events || q.GetStore() == Logs)
-	return isSpread && !q.GetGrouped() && HasPipes(q.GetStore(), q.GetExpr())
+func planPipes(q *wire.Query, isOneStore, isOneEngine, isAlerts bool) error {
+	expanded := logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text
+	switch hasPipes := HasPipes(q.GetStore(), q.GetExpr()); {
+	case hasPipes && (q.GetFigure() != nil || q.GetAfter() != nil):
+		return errors.New(pipedAggregateText)
+	case isOneEngine && (!hasPipes || !isAlerts):
+		return nil
+	case !hasPipes:
+		return logsql.CheckSubquery(expanded)
+	}
+	_, err := groups.ParsePlan(q.GetExpr())
+	switch {
+	case err == nil:
+		q.Grouped = true
+		q.Limit = 0
+	case isOneEngine:
+		return nil
+	case isOneStore:
+		if _, rowErr := logsql.PlanRows(expanded); rowErr == nil {
+			return nil
+		}
+	}
+	return err
+}
+
+// ApplyLimit cuts the answer to a query whose limit pipe each node has applied to its own rows.
+func ApplyLimit(q *wire.Query, answer *query.Answer) {
+	if !HasPipes(q.GetStore(), q.GetExpr()) {
+		return
+	}
+	if limit, err := logsql.PlanRows(logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text); err == nil && limit > 0 {
+		answer.Rows = answer.Rows[:min(len(answer.Rows), limit)]
+		answer.Matched = min(answer.Matched, uint64(limit))
+	}
 }
 
 // FinishStatistics turns the merged state in the answer to a grouped query into at most limit rows. As with a query that

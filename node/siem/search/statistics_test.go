@@ -345,8 +345,9 @@ func (tree *testTree) testPipesOnTwoNodes(t *testing.T) {
 	q := subtreeQuery(Logs, "* | limit 3")
 	q.Subtree = false
 	must(t, PlanStatistics(q, true))
-	if !IsComputedPerNode(q, true) || IsComputedPerNode(q, false) {
-		t.Error("only a site with several stores computes the pipes per node")
+	answer := &query.Answer{Rows: make([]*wire.Row, 6), Matched: 6}
+	if ApplyLimit(q, answer); len(answer.Rows) != 3 || answer.Matched != 3 {
+		t.Errorf("got %d of %d rows from two nodes, want 3 of 3", len(answer.Rows), answer.Matched)
 	}
 	ids := map[string]bool{}
 	for _, name := range []string{"440000/n1", "440000/n2"} {
@@ -359,6 +360,28 @@ func (tree *testTree) testPipesOnTwoNodes(t *testing.T) {
 	}
 	if len(ids) != 6 {
 		t.Errorf("%d distinct IDs for 3 rows on each of 2 nodes", len(ids))
+	}
+}
+
+func TestNodesRefuseWhatEachWouldAnswerAlone(t *testing.T) {
+	for expr, isRefused := range map[string]bool{
+		"Accepted source.ip:in(event.outcome:=failure | fields source.ip)": true,
+		"* | sort by (source.port desc) | limit 1":                         true,
+		"* | limit 5 | fields a":                                           true,
+		"* | offset 5":                                                     true,
+		"* | filter a:in(b | fields a)":                                    true,
+		`"a|b" message:~"x|y" a || b`:                                      false,
+		"* | extract 'a<b>' | fields b | limit 5":                          false,
+		"* | stats by (a) count() n | sort by (n) | limit 1":               false,
+	} {
+		q := subtreeQuery(Logs, expr)
+		q.Subtree = false
+		if err := PlanStatistics(query.Clone(q), false); err != nil {
+			t.Errorf("%s on one node: got %v, want no error", expr, err)
+		}
+		if err := PlanStatistics(q, true); (err != nil) != isRefused {
+			t.Errorf("%s on three nodes: got %v, want it refused: %t", expr, err, isRefused)
+		}
 	}
 }
 

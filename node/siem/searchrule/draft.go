@@ -140,10 +140,6 @@ func (d *document) readSearch(expr string) (required []*condition, notes []api.W
 	if len(required) == 0 && d.count != nil && len(d.count.fields()) > 0 {
 		required = append(required, newLeaf(d.count.fields()[0], "|exists", "true"))
 	}
-	for _, term := range expansion.NarrowNegations {
-		notes = append(notes, api.Wordingf("与检索一样，排除“%s”时只排除完整的词。",
-			"As in the search, excluding %q excludes whole words only.", term))
-	}
 	for _, field := range expansion.UnknownFields {
 		if field == storeField {
 			continue

@@ -276,7 +276,7 @@ func TestRefusalsNameTheTerm(t *testing.T) {
 		`{event.dataset="http"} root`:          "event.dataset",
 		"fengsui.node:=n1":                     "fengsui.node",
 		`"a|re":=x`:                            "a|re",
-		"-source.ip:10.0.0.0/8":                "never matches",
+		"-source.ip:'10.0.0.0/8'":              "never matches",
 		`user.name:="<sealed_1>"`:              "encrypted",
 		"root | limit 5":                       "| limit 5",
 		"root | stats by (user.name) count()":  "no threshold",

@@ -5,6 +5,7 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"maps"
 	"slices"
@@ -194,6 +195,9 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	progress := e.Progress()
 	progress.Show("asking %s, answer by %s …", request.Scope, request.Deadline)
 	result, err := c.Query(ctx, request)
+	if err == nil && result.Matched == 0 && f.mayWiden(&request) {
+		result = searchAllStores(ctx, c, &request, result)
+	}
 	progress.Done()
 	if err == nil && *f.decrypt {
 		err = unmask(ctx, c, &request, &result)
@@ -211,6 +215,9 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	if err == nil && e.Format() != "" && !request.Count {
 		err = showSites(e, &request, &result)
 	}
+	if f.mayWiden(&request) {
+		e.Notef("only alerts were read; --in all adds traffic events and logs\n")
+	}
 	isEmpty := result.Matched == 0 && !*f.JSON && request.Expr != everyRecord
 	if result.Reading != "" && (*explain || isEmpty) {
 		e.Notef("read as: %s\n", result.Reading)
@@ -219,6 +226,27 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 		err = incompleteError(&result)
 	}
 	return err
+}
+
+// mayWiden reports whether a person reads rows of alerts without having chosen that store. Programs get what they ask for.
+func (f *queryFlags) mayWiden(r *api.QueryRequest) bool {
+	isForProgram := *f.JSON || f.Env.Format() != "" || r.Count || r.Top != "" || r.Step > 0
+	hasChosen := false
+	f.Visit(func(given *flag.Flag) { hasChosen = hasChosen || given.Name == "in" })
+	return !hasChosen && *f.saved == "" && r.Store == search.Alerts && !isForProgram
+}
+
+// searchAllStores repeats a search that has found no alert, and changes r to it. It returns inAlerts if the search fits no
+// other store, or the caller may read none.
+func searchAllStores(ctx context.Context, c *api.Client, r *api.QueryRequest, inAlerts api.QueryResult) api.QueryResult {
+	wider := *r
+	wider.Store = search.All
+	result, err := c.Query(ctx, wider)
+	if err != nil || result.Matched == 0 && incompleteError(&result) != nil {
+		return inAlerts
+	}
+	*r = wider
+	return result
 }
 
 // rowsMember returns the JSON member of api.QueryResult that holds the requested data, or "" for a count.

@@ -198,6 +198,9 @@ func (f *queryFlags) applySavedSearch(ctx context.Context, c *api.Client, r *api
 			r.Limit = 10
 		}
 	}
+	if r.Since.IsZero() && r.Until.IsZero() {
+		r.Since, r.Until = s.Since, s.Until
+	}
 	if s.Span > 0 && r.Since.IsZero() {
 		r.Since = time.Now().Add(-s.Span)
 	}

@@ -133,6 +133,9 @@ func (m *Module) ExportEvents(ctx context.Context, r ExportEventsRequest) (func(
 		for _, note := range firstPage.Notes {
 			r.Warn(note.Text)
 		}
+		if rows := len(firstPage.Rows) + len(firstPage.Events); !r.All && firstPage.Matched > uint64(rows) {
+			r.Warn(fmt.Sprintf("the file has only the newest %d of %d rows: --all exports them all", rows, firstPage.Matched))
+		}
 	}
 	return func(w io.Writer) error { return m.writeExport(ctx, w, r, firstPage) }, nil
 }

@@ -14,8 +14,6 @@ import (
 
 const maskedValuesText = "some values are masked or encrypted, so equal values at different sites may be counted separately"
 
-const perNodeText = "each node of this site ran the pipes on its own events: orders, limits and totals hold per node"
-
 // addNotes marks a result as approximate, if there are notes.
 func addNotes(result *api.QueryResult, notes ...api.QueryNote) {
 	result.Notes = append(result.Notes, notes...)

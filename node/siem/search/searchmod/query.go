@@ -223,11 +223,11 @@ func (m *Module) runLimitedQuery(
 		return api.QueryResult{}, api.LedgerProblem(err)
 	}
 	if !q.Grouped {
+		if hasOtherStores {
+			search.ApplyLimit(q, answer)
+		}
 		out := resultOf(answer, q)
 		out.Reading = encoded.Reading
-		if search.IsComputedPerNode(q, hasOtherStores) {
-			addNotes(&out, api.QueryNote{Code: "per_node", Text: perNodeText})
-		}
 		return out, nil
 	}
 	notes, err := search.FinishStatistics(ctx, q, answer, rowLimit)

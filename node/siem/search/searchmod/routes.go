@@ -192,6 +192,9 @@ type SavedSearch struct {
 	Scope string `json:"scope,omitempty" maxLength:"64" doc:"site, subtree, or the code of a site"`
 	// Span is how far back the search looks, counted from the time when it is run. Zero means no limit.
 	Span time.Duration `json:"span_ns,omitempty" minimum:"0" doc:"how far back from the moment it is run; 0: all there is"`
+	// Since and Until are a fixed period, which takes the place of Span.
+	Since time.Time `json:"since,omitzero" doc:"the start of a fixed period"`
+	Until time.Time `json:"until,omitzero" doc:"its end"`
 	// TopField, if set, makes the search show the most frequent values of that field.
 	TopField string `json:"top,omitempty" maxLength:"128" doc:"show the most frequent values of this field"`
 	// Step, if set, makes the search show the number of matches in each interval of that length.

@@ -31,9 +31,7 @@ type storedSearch struct {
 func decodeSavedSearch(body []byte) (SavedSearch, error) {
 	var stored storedSearch
 	err := json.Unmarshal(body, &stored)
-	if stored.Syntax == 0 {
-		stored.Expr = logsql.PreserveMeaning(stored.Store, stored.Expr)
-	}
+	stored.Expr = logsql.PreserveMeaning(stored.Store, stored.Expr, stored.Syntax)
 	return stored.SavedSearch, err
 }
 

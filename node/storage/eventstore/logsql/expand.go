@@ -22,10 +22,7 @@ type Expansion struct {
 	Fields        []string // all fields that the filters name, without wildcards and those that every record has
 	// MayMatchWithoutFields is set if a result does not prove that a record has all of Fields, as with "or" and "not".
 	MayMatchWithoutFields bool
-	// NarrowNegations lists the negated Chinese words and networks. They are not widened (see ExpandFor), so they
-	// exclude whole words only.
-	NarrowNegations []string
-	Err             error // an *Error, whose column refers to the original input
+	Err                   error // an *Error, whose column refers to the original input
 }
 
 // Expand is [ExpandFor] for events and logs.
@@ -35,7 +32,7 @@ func Expand(input string) Expansion { return ExpandFor(Logs, input) }
 // accepts its own result, and that of [Encode].
 //
 // Words and networks are widened: each gets alternatives that also find it inside longer text or in other spellings.
-// Negated terms are not widened, so the result matches at least the rows that the engine would find by itself.
+// A negated term excludes all that the term finds. In single quotes it excludes only the whole word, as in the engine.
 func ExpandFor(store, input string) Expansion {
 	return (&expander{store: cmp.Or(store, Alerts), hasStoreField: store == AllStores}).expandText(input)
 }
@@ -206,6 +203,9 @@ const tooManyTermsText = "the search has too many terms from here on: split it, 
 
 // expandAndCount expands a term, and refuses the one with which the search grows too long.
 func (e *expander) expandAndCount(n *Node, around polarity) (*Node, error) {
+	if n.quote != '\'' && n.quote != '`' {
+		around = polarity{}
+	}
 	expanded, err := e.expandTerm(n, around)
 	if err != nil {
 		return nil, err
@@ -328,12 +328,6 @@ func mergeAlternatives(parts []*Node) *Node {
 	}
 	add(parts)
 	return join(KindOr, merged...)
-}
-
-func (e *expander) recordNarrowNegation(text string) {
-	if _, isNetwork := networkOf(text); isNetwork || hasHan(text) {
-		e.result.NarrowNegations = appendOnce(e.result.NarrowNegations, text)
-	}
 }
 
 // recordField adds the field of a term to Expansion.Fields, and to UnknownFields if stored events may not have it.

@@ -48,7 +48,8 @@ func TestTypedQueriesFindWhatIsThere(t *testing.T) {
 		"source.ip!=10.0.0.0/8", "source.port>=4711", "own=a=b/c", "tags=night",
 		"event.severity=高危", "event.severity>=medium", "message=用户*", "source.ip：192.168.10.7",
 		"“union select”　（没有 or 失败）", "失败，来自", "错误：密码（3次）",
-		"source.port：in（1，4711）", "source.port！＝1", "message：“登录”", "!(!失败)", "!失败", "!UNION", "！没有")
+		"source.port：in（1，4711）", "source.port！＝1", "message：“登录”", "!(!失败)", "!'失败'", "!'UNION'", "！没有")
+	f(false, "!失败", "!UNION", "-admin", "not message:登录*", "!192.168.10.0/24", "-source.ip:192.168.0.0/16", "!(没有 or 失败)")
 	f(true, "destination.ip=2001:DB8::5", "destination.ip=2001:db8:0:0:0:0:0:5", `destination.ip:="2001:0db8::0005"`,
 		"destination.ip:2001:DB8:0::5",
 		"2001:db8:0:0:0:0:0:5", `"2001:db8:0::5"`, "source.ip=::ffff:192.168.10.7")
@@ -140,8 +141,7 @@ func TestIPv6NetworksMatchInsideText(t *testing.T) {
 
 func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	x := Expand("sorce.ip:1 own=2 source.ip:3 x*:4 _time:5m !失败 !word -source.ip:10.0.0.0/8")
-	if !slices.Equal(x.UnknownFields, []string{"sorce.ip", "own"}) ||
-		!slices.Equal(x.NarrowNegations, []string{"失败", "10.0.0.0/8"}) {
+	if !slices.Equal(x.UnknownFields, []string{"sorce.ip", "own"}) {
 		t.Errorf("%+v", x)
 	}
 	if near, far := NearestField("sorce.ip"), NearestField("qqqq"); near != "source.ip" || far != "" {
@@ -155,19 +155,39 @@ func TestExpansionNamesWhatMayMislead(t *testing.T) {
 	}
 }
 
-func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
+func TestANegatedSearchFindsExactlyTheRest(t *testing.T) {
+	words := []string{"Error", "失败", "admin", "adm*", "10.0.0.0/8", "192.168.0.0/16", `"登录失败"`, "message:失败", "source.ip:192.168.0.0/16"}
+	for _, message := range []string{"用户admin登录失败", "error: net", "Error from 10.1.2.3", "ok"} {
+		row := lineRow(message)
+		matches := func(q string) bool {
+			filter, err := ParseFilter(Expand(q).Text, now())
+			if err != nil {
+				t.Fatalf("%s: %v", q, err)
+			}
+			return filter.Match(row)
+		}
+		for _, word := range words {
+			for _, not := range []string{"!", "-", "not ", "非 "} {
+				if matches(word) == matches(not+word) {
+					t.Errorf("in %q, %s and %s%[2]s give the same result", message, word, not)
+				}
+			}
+		}
+	}
+}
+
+func TestASearchWithoutNegationsFindsAllThatPlainLogsQLFinds(t *testing.T) {
 	r := rand.New(rand.NewPCG(5, 6))
 	pick := func(from ...string) string { return from[r.IntN(len(from))] }
 	words := []string{"Error", "error", "失败", "登录失败", "admin", "10.0.0.0/8", "10.1.2.3", "2001:db8::/32", "source.ip"}
 	var filter func(depth int) string
 	filter = func(depth int) string {
-		not := pick("", "", "!", "not ", "-")
 		if depth > 0 && r.IntN(2) == 0 {
-			return not + "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
+			return "(" + filter(depth-1) + pick(" ", " or ", " and ") + filter(depth-1) + ")"
 		}
 		w := pick(words...)
-		field := pick("", "", "message:", "message:!", "source.ip:", "*:")
-		value := pick(w, w, `"`+w+`"`, w+"*", "="+w, "!="+w, "i("+w+")", "in ("+w+")")
+		field := pick("", "", "message:", "source.ip:", "*:")
+		value := pick(w, w, `"`+w+`"`, w+"*", "="+w, "i("+w+")", "in ("+w+")")
 		switch {
 		case field != "":
 		case strings.HasPrefix(value, "2001:"): // the engine would take 2001 for a field
@@ -175,7 +195,7 @@ func TestExpansionFindsAllThatPlainLogsQLFinds(t *testing.T) {
 		case strings.Contains(value, "=") || strings.HasPrefix(value, "in "): // after a word, it would be a comparison
 			value = "(" + value + ")"
 		}
-		return not + field + value
+		return field + value
 	}
 	var rows []*Row
 	for range 30 {

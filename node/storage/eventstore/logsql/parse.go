@@ -9,7 +9,7 @@ import (
 // maxInputDepth limits the brackets and negations around a term. Expansion adds some levels, up to depthMax.
 const maxInputDepth = 90
 
-// exactNot is the negation that excludes all that its term finds, in every store. Those of LogsQL exclude less.
+// exactNot is the negation that excludes all that its term finds, also if that is in single quotes.
 const exactNot = "非"
 
 // parser builds the tree of a search. The package's documentation has the grammar.

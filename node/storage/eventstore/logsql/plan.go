@@ -20,12 +20,44 @@ const subqueryPart = "in(… | …)"
 
 // NotMergeableError reports a valid query whose results from several sources cannot be merged.
 type NotMergeableError struct {
-	Part string // the pipe or function, as written in a query
+	IsAcrossNodes bool
+	Part          string // the pipe or function, as written in a query
 }
 
 func (e *NotMergeableError) Error() string {
+	if e.IsAcrossNodes {
+		return fmt.Sprintf("%q cannot be merged across the nodes of this site, which each store their own events: "+
+			"use stats, top or uniq before it, or search twice", e.Part)
+	}
 	return fmt.Sprintf("%q cannot be merged across sites or stores; it works at one site: search one store of your own site",
 		e.Part)
+}
+
+// CheckSubquery returns a *NotMergeableError if a query has a subquery, which each source would answer from its own rows.
+func CheckSubquery(query string) error {
+	filter, pipes := SplitPipes(query)
+	if slices.ContainsFunc(append(pipes, filter), func(part string) bool { return newPhrase(part).contains("|") }) {
+		return &NotMergeableError{Part: subqueryPart}
+	}
+	return nil
+}
+
+// PlanRows checks that the rows which several sources compute for a query without statistics can simply be put together.
+// It returns the number in a last limit pipe, or 0. The error is a *NotMergeableError or an *Error.
+func PlanRows(query string) (limit int, _ error) {
+	_, pipes := SplitPipes(query)
+	for i, text := range pipes {
+		pipe, err := normalizePipe(text)
+		switch {
+		case err != nil:
+			return 0, err
+		case pipe.startsWith("limit") && i == len(pipes)-1 && len(pipe.tokens) == 2:
+			limit, _ = strconv.Atoi(pipe.tokens[1].text) // the engine has printed it
+		case !isRowWisePipe(pipe):
+			return 0, &NotMergeableError{Part: pipe.tokens[0].text}
+		}
+	}
+	return limit, CheckSubquery(query)
 }
 
 // Plan divides a query with statistics into the work of each source and the work on the merged result.

@@ -78,8 +78,8 @@ func TestShortNamesMatchAlerts(t *testing.T) {
 
 func TestBothSyntaxesMayBeMixed(t *testing.T) {
 	checkMatches(t, Alerts, alertRow(), true, "10.1.2.3 severity=1", "source.ip:10.0.0.0/8 severity=1 木马", "severity>=高危",
-		"告警名称=SQL注入", "severity:1", "msg:beacon", "'beacon' gid in (1, 77)", "!eaco", "C# severity=1")
-	checkMatches(t, Alerts, alertRow(), false, "10.1.2.3 severity=2", "'eaco'", "C# severity=2", "2027 (_time:1h or x)")
+		"告警名称=SQL注入", "severity:1", "msg:beacon", "'beacon' gid in (1, 77)", "!'eaco'", "C# severity=1")
+	checkMatches(t, Alerts, alertRow(), false, "10.1.2.3 severity=2", "'eaco'", "!eaco", "C# severity=2", "2027 (_time:1h or x)")
 	for _, store := range []string{Alerts, Events, AllStores} {
 		checkMatches(t, store, alertRow(), true,
 			"10.1.2.3 dest_port=80", "ip:10.1.2.3", "IP：10.1.2.3", "端口：80", "端口=22，80", "目标端口＝８０", "dest_port=1-1024",
@@ -206,14 +206,15 @@ func TestMistakesHaveAPositionAndAreExplainedInChinese(t *testing.T) {
 
 func TestSavedSearchesKeepTheirMeaning(t *testing.T) {
 	for _, c := range []struct{ store, saved, want string }{
-		{Alerts, `源端口：1 rce “it's” not 扫描 !x 木马 10.0.0.1 | top (a)`, `源端口：1 'rce' 'it\'s' not '扫描' !x 木马 10.0.0.1 | top (a)`},
+		{Alerts, `源端口：1 rce “it's” not 扫描 !x 木马 10.0.0.1 | top (a)`, `源端口：1 'rce' 'it\'s' not '扫描' !'x' 木马 10.0.0.1 | top (a)`},
+		{Logs, `portal !失败 -adm* not (message:"a b" or source.port:22) 非 x`, `portal !'失败' -'adm'* not (message:'a b' or source.port:22) 非 x`},
 		{Alerts, "rce severity=1", "rce severity=1"},
 		{Logs, "rce action=deny port:(1 or 2) msg:x 端口：80", `rce "action"=deny "port":(1 or 2) msg:x '端口：80'`},
 		{AllStores, "rce severity=1", `'rce' "severity"=1`},
 		{Logs, "消息：SQL注入 等级=高", `消息：'SQL注入' "等级"=高`},
 		{Alerts, "a (", "a ("},
 	} {
-		if got := PreserveMeaning(c.store, c.saved); got != c.want {
+		if got := PreserveMeaning(c.store, c.saved, 0); got != c.want {
 			t.Errorf("PreserveMeaning(%s, %s) = %s, want %s", c.store, c.saved, got, c.want)
 		}
 	}
@@ -281,7 +282,7 @@ func FuzzRead(f *testing.F) {
 			store = Alerts
 		}
 		FindSlot(typed, "")
-		PreserveMeaning(store, typed)
+		PreserveMeaning(store, typed, 0)
 		encoded, err := Encode(store, typed, 16<<10)
 		var mistake *Error
 		if err != nil && (!errors.As(err, &mistake) || mistake.Column < 1 || mistake.Column > len(typed)+1) {

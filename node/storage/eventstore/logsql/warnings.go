@@ -15,7 +15,7 @@ const warningsMax = 5 // of each kind
 
 // Warning explains why a query may not return the intended results.
 type Warning struct {
-	Code       string // unknown_field, narrow_negation, read_as_text, other_field or other_spelling
+	Code       string // unknown_field, read_as_text, other_field or other_spelling
 	Term       string
 	Suggestion string // a suggested replacement for Term
 	Text       string
@@ -24,9 +24,7 @@ type Warning struct {
 // HasField returns a filter that matches the records that have the named field.
 func HasField(name string) string { return "!" + strconv.Quote(name) + `:""` }
 
-// Warnings lists the unknown fields and narrow negations of a query. A Chinese word in a query is normally widened to a
-// substring match, and a network to an address range. A narrow negation is such a term that is negated. It is not
-// widened, so it excludes only the exact word.
+// Warnings lists the unknown fields of a query.
 //
 // lacks reports whether no stored record has a field. It is nil if the query is for future records; the fields are then
 // compared with the standard fields.
@@ -46,17 +44,6 @@ func (e Expansion) Warnings(lacks func(name string) bool) []Warning {
 			w.Text += "; did you mean " + w.Suggestion + "?"
 		}
 		list = append(list, w)
-	}
-	for _, term := range e.NarrowNegations[:min(len(e.NarrowNegations), warningsMax)] {
-		widened := newTerm(KindSubstring, "", term).String()
-		if p, ok := networkOf(term); ok && p.Addr().Is4() {
-			widened = "ipv4_range(" + strconv.Quote(term) + ")"
-		} else if ok {
-			widened = "ipv6_range(" + strconv.Quote(term) + ")"
-		}
-		text := fmt.Sprintf("negated, %q excludes only that whole word; to exclude every match, write %s in its place",
-			term, widened)
-		list = append(list, Warning{Code: "narrow_negation", Term: term, Suggestion: widened, Text: text})
 	}
 	return list
 }

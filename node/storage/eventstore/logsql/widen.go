@@ -129,7 +129,6 @@ func (e *expander) widen(n *Node, around polarity) *Node {
 		return n
 	}
 	if around.isNegated && !excludesNetwork(n, around) {
-		e.recordNarrowNegation(text)
 		return n
 	}
 	return join(KindOr, append([]*Node{first}, more...)...)

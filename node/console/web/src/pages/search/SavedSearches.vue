@@ -35,7 +35,12 @@ function scopeParamOf({ scope }: Saved) {
 }
 const linkTo = (saved: Saved) => ({
   path: '/search',
-  query: { q: saved.expr, in: saved.store || 'alerts', span: spanParamOf(saved), scope: scopeParamOf(saved) },
+  query: {
+    q: saved.expr,
+    in: saved.store || 'alerts',
+    scope: scopeParamOf(saved),
+    ...(saved.since ? { from: saved.since, to: saved.until } : { span: spanParamOf(saved) }),
+  },
 })
 const storeSearch = (body: Saved) => unwrap(client.POST('/api/v1/searches', { body })).then(reload)
 
@@ -47,7 +52,9 @@ async function save() {
     expr: search.expr,
     store: search.store,
     scope: search.lastRequest?.scope,
-    span_ns: parseSpanMs(search.span) * 1e6,
+    ...(search.from || search.to
+      ? { since: search.lastRequest?.since, until: search.to ? search.lastRequest?.until : undefined }
+      : { span_ns: parseSpanMs(search.span) * 1e6 }),
   })
   draft.value = undefined
   toast(t('search.saved.done', { name }))

@@ -63,7 +63,6 @@ export default {
       estimated_quantile: ['分位数为估算值', 'Quantiles are estimated'],
       masked_values: ['下级站点的个人信息已脱敏', 'Personal data from sites below is masked'],
       uncertain_list: ['排名可能有遗漏', 'The ranking may miss values'],
-      per_node: ['各节点分别计算', 'Each node computed its own rows'],
     },
     truncated: ['仅显示前 {n} 行。', 'Only the first {n} rows are shown.'],
   },

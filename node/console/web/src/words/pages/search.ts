@@ -23,7 +23,6 @@ export default {
         'Nothing matches as written, but another spelling does.',
       ],
       unknown_field: ['所查范围内没有字段 {term}。', 'No searched record has the field {term}.'],
-      narrow_negation: ['排除 {term} 时只按完整的词匹配。', 'When negated, {term} matches whole words only.'],
       suggestion: ['可改为：{text}', 'Try: {text}'],
     },
     store_label: ['数据类别', 'Search in'],
