@@ -75,6 +75,8 @@ type Vitals struct {
 	CertificateExpiry time.Time `json:"certificate" doc:"ends"`
 	// LastBackup is the time of the node's latest backup.
 	LastBackup time.Time `json:"backup,omitzero" doc:"the last that it made"`
+	// IsBackupOnDataDisk is set if all recent backups would be lost with the data. Otherwise LastBackup is one that would not.
+	IsBackupOnDataDisk bool `json:"backup_on_data_disk,omitempty" doc:"all its recent backups lie on the disk of its data"`
 
 	// ClockTrusted is set unless the node's clock has made an unconfirmed jump. Older releases never set it.
 	ClockTrusted bool `json:"clock_trusted,omitempty" doc:"it has seen no unconfirmed jump of its clock; older releases do not say"`

@@ -127,5 +127,6 @@ type Backup struct {
 	Scheduled        bool   `json:"planned,omitempty"` // stored in the configured backup directory
 	UnverifiedReason string `json:"untried,omitempty"` // why no trial restore was made
 	TrialLackedSpace bool   `json:"trial_lacked_space,omitempty"`
+	IsOnDataDisk     bool   `json:"on_data_disk,omitempty" doc:"it would be lost with the node's data"`
 	EventsMissing    string `json:"events_missing,omitempty"` // why a scheduled backup lacks logs or traffic events
 }

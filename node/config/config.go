@@ -196,7 +196,7 @@ type History struct {
 type Backup struct {
 	Every  time.Duration // backup.every: 0 = never
 	Dir    string        // backup.dir: destination
-	Parent bool          // backup.parent: without Dir, a single-node site sends its backups to its parent
+	Parent bool          // backup.parent: without Dir, the site's leader sends its backups to its parent
 	Quota  int64         // backup.quota: disk for each child's backups
 
 	Events     string // backup.events: which events a scheduled backup includes

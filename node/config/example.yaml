@@ -440,8 +440,8 @@ history:
   days: 365
   quota: 0
 
-# Scheduled backups, each test-restored: at this interval, and when the site's key has changed. Without a directory a one-node site
-# sends them to its parent, which cannot decrypt them.
+# Scheduled backups, each test-restored: at this interval, and when the site's key has changed. Without a directory a site
+# sends them to its parent, which cannot decrypt them, or else keeps them on this machine.
 backup:
   every: 24h
   # dir: /var/backups/fengsui

@@ -61,15 +61,14 @@ func storageKeys() []key[Config] {
 			isFilePath: true,
 		},
 		{
-			// If this is set and backup.dir is empty, a single-node site sends its backups to its parent site.
 			path:  "backup.parent",
-			doc:   "without a directory, a site of one node hands them to its parent",
+			doc:   "without a directory, the site hands them to its parent; otherwise they stay on this machine",
 			field: func(c *Config) any { return &c.Backup.Parent },
 		},
 		{
 			// This limits the disk space for the backups that each child site sends here. 0 accepts none.
 			path:  "backup.quota",
-			doc:   "disk for the backups of each child; 0 = none are taken",
+			doc:   "disk for the backups of each child; 0 = none are taken; if it is not set, at least their share of half the disk",
 			field: func(c *Config) any { return &c.Backup.Quota },
 		},
 		{

@@ -250,11 +250,27 @@ func checkHealth(f *facts) finding {
 }
 
 func checkBackups(f *facts) finding {
-	last := slices.MaxFunc(f.nodeVitals, func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) })
-	c := newFinding("backup", "备份", "Backup").metIf(f.now.Sub(last.LastBackup) <= backupAgeMax, "上次 %s，由 %s 备份",
-		"the last was at %s, by %s", formatMinute(last.LastBackup), last.Node)
-	if last.LastBackup.IsZero() {
+	byTime := func(a, b api.Vitals) int { return a.LastBackup.Compare(b.LastBackup) }
+	last := slices.MaxFunc(f.nodeVitals, byTime)
+	isUnsafe := func(v api.Vitals) bool { return v.IsBackupOnDataDisk || v.LastBackup.IsZero() }
+	if safe := slices.DeleteFunc(slices.Clone(f.nodeVitals), isUnsafe); len(safe) > 0 {
+		last = slices.MaxFunc(safe, byTime)
+	}
+	c := newFinding("backup", "备份", "Backup")
+	isRecent, at := f.now.Sub(last.LastBackup) <= backupAgeMax, formatMinute(last.LastBackup)
+	switch {
+	case last.LastBackup.IsZero():
 		c = c.notMet("尚未备份", "none has been made yet")
+	case last.IsBackupOnDataDisk:
+		c = c.metIf(false, "上次 %s，由 %s 备份，但与数据在同一块磁盘上",
+			"the last was at %s, by %s, but lies on the disk of the data", at, last.Node)
+	case f.Status.Events.BackedUp.IsZero() || f.Status.Events.BackupMissing != "":
+		c = c.metIf(isRecent, "上次 %s，由 %s 备份，含记录库和配置；本节点的日志和流量未确认已备份",
+			"the last was at %s, by %s, of the ledger and the configuration; this node's logs and traffic are not known to be in it",
+			at, last.Node)
+	default:
+		c = c.metIf(isRecent, "上次 %s，由 %s 备份，含记录库、配置和本节点的事件",
+			"the last was at %s, by %s, of the ledger, the configuration and this node's events", at, last.Node)
 	}
 	return c.withAdvice("将 backup.dir 设在另一块磁盘或另一台服务器，再运行 fengsui node backup",
 		"set backup.dir to another disk or machine, and run fengsui node backup")

@@ -149,7 +149,8 @@ func (d *Doctor) Vitals() api.Vitals {
 		CertificateExpiry: d.Expires(),
 	}
 	if backups := backup.History(d.Config.Data); len(backups) > 0 {
-		v.LastBackup = backups[0].At
+		safest := backup.FindSafest(backups)
+		v.LastBackup, v.IsBackupOnDataDisk = safest.At, safest.IsOnDataDisk
 	}
 	v.ClockTrusted = d.Clock.Trusted()
 	d.AddSensorVitals(&v)

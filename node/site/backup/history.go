@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 
 	"fengsui/federation/durable"
 	"fengsui/node/api"
@@ -25,10 +26,20 @@ func History(data string) []api.Backup {
 	return list
 }
 
+// FindSafest returns the newest backup that would outlast the disk of the data, or else the newest. history must not be empty.
+func FindSafest(history []api.Backup) api.Backup {
+	return history[max(0, slices.IndexFunc(history, func(b api.Backup) bool { return !b.IsOnDataDisk }))]
+}
+
 // AddToHistory adds a backup to the front of the node's history.
 func AddToHistory(data string, entry api.Backup) error {
 	list := append([]api.Backup{entry}, History(data)...)
-	b, err := json.Marshal(list[:min(len(list), maxHistoryEntries)])
+	kept := slices.Clone(list[:min(len(list), maxHistoryEntries)])
+	// Daily backups on the data's own disk must not push out a weekly one on another.
+	if safest := FindSafest(list); !slices.Contains(kept, safest) {
+		kept[len(kept)-1] = safest
+	}
+	b, err := json.Marshal(kept)
 	if err != nil {
 		return fmt.Errorf("record a backup: %w", err)
 	}

@@ -2,6 +2,7 @@ package backup
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"errors"
@@ -80,7 +81,9 @@ func Open(path string) (*Copy, error) {
 		if len(names) == 0 {
 			return nil, fmt.Errorf("%s holds no backup: no file there ends in %s", path, manifestSuffix)
 		}
-		path = filepath.Join(path, names[len(names)-1])
+		path = filepath.Join(path, slices.MaxFunc(names, func(a, b string) int {
+			return cmp.Or(strings.Compare(readNameTime(path, a), readNameTime(path, b)), strings.Compare(b, a))
+		}))
 	}
 	c, err := readManifest(path)
 	if newer, ok := errors.AsType[*format.NewerError](err); ok {
@@ -91,6 +94,17 @@ func Open(path string) (*Copy, error) {
 		return nil, fmt.Errorf("the backup %s is damaged: %w", path, err)
 	}
 	return c, nil
+}
+
+// readNameTime returns the time by which a backup is ordered. Its manifest still has that after the file was renamed.
+func readNameTime(dir, name string) string {
+	if c, err := readManifest(filepath.Join(dir, name)); err == nil {
+		return strings.TrimSuffix(c.State, stateSuffix)
+	}
+	if datedName.MatchString(name) { // damage to the newest backup must be reported
+		return strings.TrimSuffix(name, manifestSuffix)
+	}
+	return ""
 }
 
 // listManifests lists the manifests in a directory, oldest first.

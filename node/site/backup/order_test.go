@@ -1,6 +1,7 @@
 package backup
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
 	"testing/synctest"
@@ -56,4 +57,22 @@ func TestBackupsAfterTheClockIsSetBackStayWholeAndNewest(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestARenamedCopyIsNotTakenForTheNewestBackup(t *testing.T) {
+	k, _, _, _ := county(t, 1<<30)
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		early, err := k.Take(t.Context(), dir)
+		check(t, err)
+		check(t, os.Link(early.ManifestPath, filepath.Join(dir, "keep.backup")))
+		<-time.After(time.Hour)
+		late, err := k.Take(t.Context(), dir)
+		check(t, err)
+		newest, err := Open(dir)
+		check(t, err)
+		if !newest.At.Equal(late.At) || !late.IsOnDataDisk {
+			t.Errorf("Open() has the backup of %v, want %+v, on the disk of the data", newest.At, late)
+		}
+	})
 }

@@ -81,6 +81,7 @@ func (m *Manager) Take(ctx context.Context, dir string) (made api.Backup, err er
 		return api.Backup{}, err
 	}
 	made.Scheduled = dir == ""
+	made.IsOnDataDisk = !isAtParent(made) && IsOnVolumeOf(made.ManifestPath, m.Data)
 	if made.Scheduled {
 		m.lastErr.Store(nil)
 	}
@@ -153,6 +154,19 @@ func (m *Manager) sendToParent(ctx context.Context, parent string) (made api.Bac
 	return made, nil
 }
 
+// isAtParent reports whether a backup was sent to the parent, whose name then begins its path.
+func isAtParent(b api.Backup) bool { return !filepath.IsAbs(b.ManifestPath) }
+
+// listBackupsAt returns the backups of the node that lie at the plan's destination, so that a new one gets a backup at once.
+func (m *Manager) listBackupsAt(plan Plan) []api.Backup {
+	return slices.DeleteFunc(History(m.Data), func(b api.Backup) bool {
+		if plan.Dir == "" {
+			return !isAtParent(b)
+		}
+		return filepath.Dir(b.ManifestPath) != filepath.Clean(plan.Dir)
+	})
+}
+
 // isDue reports whether a scheduled backup is due. After the site's key has changed, one is due at once, because the
 // other sites would refuse a site restored with the old key. key and keyAtStart are fingerprints of the site's key, now
 // and when this node started. history lists the backups, newest first.
@@ -181,7 +195,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	for task.Sleep(ctx, pause) {
 		pause = pollInterval
 		plan := m.Plan()
-		due := plan.IsActive() && isDue(plan.Every, History(m.Data), keyAtStart, m.keyFingerprint(), time.Since(began))
+		due := plan.IsActive() && isDue(plan.Every, m.listBackupsAt(plan), keyAtStart, m.keyFingerprint(), time.Since(began))
 		if !due {
 			retry.Reset()
 			continue

@@ -15,7 +15,7 @@ func nodeBackupCommand() command.Command {
 		Help: `Copies the site's state, history, observations, intelligence files and keys, and this node's configuration. A second backup into the same
 directory copies only what is new; the last seven states are kept. Only the site's recovery key decrypts a backup.
 DIR should be on another machine's disk, or on a removable one.
-Each backup is test-restored. Without --to it goes where scheduled backups go: to backup.dir, or from a one-node site to its parent.
+Each backup is test-restored. Without --to it goes where scheduled backups go: to backup.dir, the parent or the default directory.
 Logs and traffic events are then copied too (backup.events).
 
     fengsui node backup --to /mnt/backup/440106` + command.NodeFlagsHelp,
@@ -51,6 +51,9 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	e.Printf("%s: state of %d bytes through entry %d, %d segments, %d of them new; %s\n",
 		terminal.Clean(b.ManifestPath),
 		b.StateBytes, b.Index, b.Segments, b.Copied, verification)
+	if b.IsOnDataDisk {
+		e.Notef("it lies on the disk of the data, and would be lost with it\n")
+	}
 	if b.EventsMissing != "" {
 		e.Printf("%s\n", terminal.Clean(e.Message(b.EventsMissing)))
 	}

@@ -13,6 +13,7 @@ import (
 	"fengsui/node/site/mesh"
 	"fengsui/node/site/storagemod"
 	"fengsui/node/site/tree"
+	"fengsui/node/storage/docstore"
 )
 
 // Module implements module.Module.
@@ -23,6 +24,8 @@ type Module struct {
 	tree    *tree.Tree
 
 	Hooks Hooks
+
+	schedules *docstore.Collection[*storedSchedule]
 
 	svc    *backup.Manager
 	store  *backup.Store

@@ -2,6 +2,7 @@ package backupmod
 
 import (
 	"context"
+	"path/filepath"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -18,11 +19,16 @@ func backupRoutes(r *api.Router, backups *Module) {
 		LongRunning: true,
 		Summary:     "Copy the site to a directory on the node's machine",
 	}, func(ctx context.Context, in *api.Body[api.BackupRequest]) (api.Backup, error) {
-		// CheckPath limits a network caller to the configured directories. An empty path is allowed, and selects the
-		// destination of scheduled backups.
-		if err := r.CheckPath(ctx, in.Body.To); err != nil && in.Body.To != "" {
-			return api.Backup{}, err
+		// An empty path selects the destination of scheduled backups. Outside the configured directories, a network
+		// caller may name only one that holds nothing else.
+		if in.Body.To != "" && r.CheckPath(ctx, in.Body.To) != nil {
+			in.Body.To = filepath.Clean(in.Body.To)
+			if err := backups.checkChosenDir(in.Body.To); err != nil {
+				return api.Backup{}, err
+			}
 		}
 		return backups.Backup(ctx, in.Body)
 	})
+	api.Handle(r, "node", ShowSchedule, backups.showSchedule)
+	api.Handle(r, "node", SetSchedule, backups.setSchedule)
 }

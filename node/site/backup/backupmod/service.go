@@ -6,6 +6,7 @@ import (
 	"net"
 	"path/filepath"
 	"slices"
+	"syscall"
 	"time"
 
 	"fengsui/cascade/journal"
@@ -21,6 +22,7 @@ import (
 	"fengsui/node/site/backup"
 	"fengsui/node/site/backup/eventbackup"
 	"fengsui/node/site/backup/nodefiles"
+	"fengsui/node/storage/docstore"
 	"fengsui/node/storage/format"
 )
 
@@ -106,6 +108,7 @@ const childBackupsDir = "backups"
 
 // openBackups creates the manager, which makes this site's backups, and the store, which receives those of child sites.
 func (m *Module) openBackups() error {
+	m.schedules = docstore.Open[*storedSchedule](m.Documents(), "backup schedule", 1)
 	m.svc = &backup.Manager{
 		Site: backup.Site{
 			Node:          m.Config.Node,
@@ -134,7 +137,7 @@ func (m *Module) openBackups() error {
 	m.store = &backup.Store{
 		Dir:   filepath.Join(m.Config.Data, childBackupsDir),
 		Name:  m.Config.Site + "/" + m.Config.Node,
-		Quota: func() int64 { return m.ConfigInForce().Backup.Quota },
+		Quota: m.computeChildQuota,
 	}
 	takeEvents := eventbackup.NewHandler(m.store)
 	m.store.Handlers = map[string]backup.Handler{backup.KindEvents: takeEvents, backup.KindEventsAndKept: takeEvents}
@@ -177,16 +180,15 @@ func (m *Module) contents(w *backup.Writer) (any, error) {
 	}.Save(w)
 }
 
-// backupPlan returns the schedule and destination of automatic backups, from the current configuration.
-func (m *Module) backupPlan() backup.Plan {
-	c := m.ConfigInForce().Backup
-	plan := backup.Plan{Every: c.Every, Dir: c.Dir}
-	// The setting backup.parent applies only to a site of one node. The parent site then stores the backups, unless a
-	// directory is configured. A link of files carries no backups.
-	if c.Parent && len(m.Cluster.Servers()) == 1 && !m.tree.SendsFiles() {
-		plan.Parent = m.Parent().GetSite()
+// computeChildQuota returns the bytes for each child's backups. Unless they are set, the children share half of the disk.
+func (m *Module) computeChildQuota() int64 {
+	quota := m.ConfigInForce().Backup.Quota
+	var volume syscall.Statfs_t
+	if m.Live.Load().IsSet("backup.quota") || quota != config.Default().Backup.Quota || syscall.Statfs(m.Config.Data, &volume) != nil {
+		return quota
 	}
-	return plan
+	site, _ := m.tree.View() // the default holds if the ledger cannot be read
+	return max(quota, int64(volume.Blocks)*volume.Bsize/2/int64(max(1, len(site.Children))))
 }
 
 func (m *Module) registerMetrics() {

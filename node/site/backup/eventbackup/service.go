@@ -173,7 +173,7 @@ func (s *Service) hasEvents() bool { return !s.Store.Off && !s.Store.IsExternal(
 
 func (s *Service) copyToDirectory(ctx context.Context, settings Settings) error {
 	freePercent := int64(freePercentOwnDisk)
-	if isOnVolumeOf(settings.Dir, s.Data, filepath.Join(s.Data, format.StoreDir), "/") {
+	if backup.IsOnVolumeOf(settings.Dir, s.Data, filepath.Join(s.Data, format.StoreDir), "/") {
 		if !settings.SharedDisk {
 			return errSharedDisk
 		}

@@ -2,7 +2,6 @@ package eventbackup
 
 import (
 	"fmt"
-	"slices"
 	"syscall"
 )
 
@@ -27,15 +26,4 @@ func measureFreeSpace(dir string, freePercent int64) (int64, error) {
 	free := int64(volume.Bavail) * volume.Bsize
 	used := int64(volume.Blocks-volume.Bfree) * volume.Bsize
 	return free - max((used+free)/100*freePercent, freeBytesMin), nil
-}
-
-// isOnVolumeOf reports whether dir is on the same volume as any of the others. It assumes so if dir cannot be examined.
-func isOnVolumeOf(dir string, others ...string) bool {
-	var own, other syscall.Stat_t
-	if syscall.Stat(dir, &own) != nil {
-		return true
-	}
-	return slices.ContainsFunc(others, func(path string) bool {
-		return syscall.Stat(path, &other) == nil && other.Dev == own.Dev
-	})
 }

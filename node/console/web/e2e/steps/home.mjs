@@ -1,6 +1,8 @@
 // The home page, the leaders' view and the wall display give the same answer.
 import assert from 'node:assert/strict'
-import { readFileSync } from 'node:fs'
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
 
 const wallSize = { width: 1920, height: 1080 }
 const firstNumberIn = async (page, selector) => Number(/[\d,]+/.exec(await page.innerText(selector))?.[0].replaceAll(',', ''))
@@ -107,6 +109,24 @@ export default async function ({ step, person, demo, open, check, call, until })
     assert.match(await page.innerText('h1'), /\d 台主机已失陷/)
     assert.ok(!(await page.innerText('main')).includes(host.address))
     assert.equal(await page.locator('main [role=alert]:not(:empty)').count(), 0)
+  })
+
+  await step('a backup is made and scheduled', async () => {
+    const page = await person('system')
+    const dir = mkdtempSync(join(tmpdir(), 'fengsui-backups-'))
+    await open(page, '/system', '.backups .schedule')
+    await page.getByRole('button', { name: '设置定时备份' }).click()
+    await page.getByLabel('间隔（小时）').fill('12')
+    await page.getByLabel('节点上另一块磁盘的目录').fill(dir)
+    await page.getByRole('button', { name: '保存', exact: true }).click()
+    await page.waitForSelector(`.backups .schedule:has-text("每 12 小时备份到 ${dir}")`)
+    await page.getByRole('button', { name: '立即备份…' }).click()
+    await page.getByRole('button', { name: '立即备份', exact: true }).click()
+    await page.waitForSelector(`.backups dl[title^="${dir}"]`)
+    assert.ok(readdirSync(dir).some((name) => name.endsWith('.backup')))
+    await call(page, 'PUT', '/backups/schedule', { hours: 24 })
+    rmSync(dir, { recursive: true })
+    await page.context().close()
   })
 
   await step('with few hosts, the wall gives their room to the alerts, and names each kind in one way', async () => {

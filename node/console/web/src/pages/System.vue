@@ -4,24 +4,22 @@ import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../api/client'
 import { serverTime } from '../clock'
-import { download, useAction, useLoad } from '../load'
-import ConfirmDialog from '../parts/ConfirmDialog.vue'
+import { download, useLoad } from '../load'
 import DataTable from '../parts/DataTable.vue'
 import Meter from '../parts/Meter.vue'
-import Progress from '../parts/Progress.vue'
 import SiteIcon from '../parts/SiteIcon.vue'
 import SplitView from '../parts/SplitView.vue'
 import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import ComplianceIcon from '../parts/ComplianceIcon.vue'
-import { toast } from '../toast'
 import { nameOf } from '../tree'
 import { translateServerText, translateValue } from '../words/node'
 import { formatAge, toBeijingTime, formatBytes, formatTime, formatCount } from '../words/format'
 import { localizedWording } from '../words/wording'
 import Receivers from './sites/Receivers.vue'
 import Availability from './system/Availability.vue'
+import Backups from './system/Backups.vue'
 import StorageNodes from './system/StorageNodes.vue'
 
 /**
@@ -125,19 +123,6 @@ const downloadDiagnostics = () =>
     `doctor-${data.value!.status.site}-${data.value!.status.node}.json`,
     new Blob([JSON.stringify(data.value, null, 2)]),
   )
-/** The directory typed in the backup dialog; undefined while the dialog is closed. */
-const backupDirectory = ref<string>()
-/** Proposes the directory that contains the last backup. A backup's `note` is its path. */
-function openBackupDialog() {
-  backupDirectory.value = data.value!.backups[0]?.note.replace(/\/[^/]*$/, '') ?? ''
-}
-const { run, busy, error: actionError } = useAction()
-async function createBackup() {
-  await unwrap(client.POST('/api/v1/backups', { body: { to: backupDirectory.value! } }))
-  backupDirectory.value = undefined
-  toast(t('system.backed_up'))
-  await reload()
-}
 const nodeColumns = computed(() => [
   ...['node', 'cpu', 'memory', 'disk'].map((h) => t(`system.${h}`)),
   ...['offset', 'certificate'].map((h) => ({ label: t(`system.${h}`), number: true })),
@@ -272,21 +257,6 @@ const queueColumns = computed(() => [
       </ContentSection>
       <Receivers :receivers="data.status.share" />
     </template>
-    <ConfirmDialog
-      v-if="backupDirectory !== undefined"
-      :title="t('system.backup_title')"
-      :confirm-label="t('system.back_up_now')"
-      :ready="!busy"
-      :error="actionError"
-      @confirmed="run(createBackup)"
-      @cancel="backupDirectory = undefined"
-    >
-      <label class="labelled">
-        {{ t('system.directory') }}
-        <input v-model.trim="backupDirectory" required />
-      </label>
-      <Progress v-if="busy" :title="t('system.copying')" />
-    </ConfirmDialog>
     <template v-if="data" #side>
       <ContentSection
         :title="t('system.doctor')"
@@ -316,16 +286,7 @@ const queueColumns = computed(() => [
           </span>
         </p>
       </ContentSection>
-      <ContentSection :title="t('system.backups')">
-        <template #end>
-          <button class="link" @click="openBackupDialog">{{ t('system.back_up_now') }}…</button>
-        </template>
-        <dl v-for="b in data.backups" :key="b.at" :title="b.note">
-          <dt>{{ formatTime(b.at) }}</dt>
-          <dd>{{ t('system.backup_contents', { size: formatBytes(b.state_bytes), n: b.segments }) }}</dd>
-        </dl>
-        <p v-if="!data.backups.length" class="second">{{ t('system.no_backup') }}</p>
-      </ContentSection>
+      <Backups :backups="data.backups" :events-missing="data.status.events.backup_missing" @made="reload" />
     </template>
   </SplitView>
 </template>
