@@ -109,9 +109,6 @@ func (n *Node) openAccounts(*module.Host) error {
 		Own:         ownCertificates(c),
 		Clock:       n.Clock,
 	})
-	if err := n.CA.Check(); err != nil {
-		return err
-	}
 	// Services start in ascending Order and stop in reverse. Why gives the reason for a service's Order, and Budget
 	// limits the time that it may take to stop.
 	n.Lifecycle.Add(

@@ -16,6 +16,7 @@ import (
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/siem/collector/collectormod"
 	"fengsui/node/siem/enrich"
+	"fengsui/node/siem/forward/forwardmod"
 	"fengsui/node/siem/masking"
 	"fengsui/node/siem/offline/sigma"
 	"fengsui/node/storage/format"
@@ -49,7 +50,9 @@ func CheckConfig(cfg *config.Config) error {
 	}
 	_, enrichErr := enrich.Open(cfg, slog.New(slog.DiscardHandler))
 	_, packsErr := collectormod.OpenPacks(cfg)
-	return errors.Join(zonesErr, passphraseErr, proxyErr, maskingErr, sigmaErr, enrichErr, packsErr)
+	certificateErr := ownCertificates(cfg.Console).Check()
+	shareErr := forwardmod.CheckFiles(cfg)
+	return errors.Join(zonesErr, passphraseErr, proxyErr, maskingErr, sigmaErr, enrichErr, packsErr, certificateErr, shareErr)
 }
 
 // reload rereads the configuration and applies the changes that need no restart. An invalid configuration changes

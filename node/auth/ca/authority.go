@@ -113,8 +113,11 @@ func (a *Authority) Root() ([]byte, error) {
 
 // certificate returns the current TLS certificate, issuing a new one if needed.
 func (a *Authority) certificate(now time.Time) (*tls.Certificate, error) {
+	// While the organisation's files are broken, the site's own certificate keeps the node reachable. Health names them.
 	if a.cfg.Own.Certificate != "" {
-		return a.ownTLS.get()
+		if own, _ := a.ownTLS.reload(); own != nil {
+			return own, nil
+		}
 	}
 	a.mu.Lock()
 	defer a.mu.Unlock()

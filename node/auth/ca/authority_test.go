@@ -107,8 +107,8 @@ func TestAUnitsOwnCertificateIsReadWhenItChanges(t *testing.T) {
 		return c.Certificate[0]
 	}
 	path := filepath.Join(t.TempDir(), "own")
-	if _, err := open(t, l, path).TLS(); err == nil {
-		t.Error("a certificate that is not there was taken")
+	if err := open(t, l, path).cfg.Own.Check(); err == nil {
+		t.Error("a certificate that is not there passes the check")
 	}
 	first := write(path)
 	a := open(t, l, path)

@@ -17,20 +17,13 @@ type Notice struct {
 	Expired bool // browsers already refuse the certificate
 }
 
-// Check loads the certificate files that the organisation has configured, so that a mistake shows at startup rather
-// than at the first connection.
-func (a *Authority) Check() error {
-	_, err := a.ownExpiries()
-	return err
-}
-
 // Notices reports configured certificates that expire soon or cannot be read, and the site's root certificates that are
 // about to be replaced.
 func (a *Authority) Notices(now time.Time) []Notice {
 	var list []Notice
 	expiries, err := a.ownExpiries()
 	if err != nil {
-		list = append(list, Notice{Text: fmt.Sprintf("the certificate that was read before stays in use: %v", err)})
+		list = append(list, Notice{Text: fmt.Sprintf("the certificate that was read before, or else the site's own, is in use: %v", err)})
 	}
 	for _, e := range expiries {
 		switch left := e.at.Sub(now); {

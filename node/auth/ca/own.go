@@ -4,6 +4,7 @@ import (
 	"crypto/tls"
 	"crypto/x509"
 	"encoding/pem"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -136,11 +137,14 @@ func (w *watchedFiles[T]) reload() (*T, error) {
 	return w.lastGood, w.err
 }
 
-// get returns the last value that loaded successfully, so that half-replaced files cause no outage.
-func (w *watchedFiles[T]) get() (*T, error) {
-	good, err := w.reload()
-	if good == nil {
-		return nil, err
+// Check opens the files, and returns why they cannot be used.
+func (o OwnCertificates) Check() error {
+	var errTLS, errTLCP error
+	if o.Certificate != "" {
+		_, errTLS = o.loadTLS()
 	}
-	return good, nil
+	if o.SigningCertificate != "" {
+		_, errTLCP = o.loadTLCP()
+	}
+	return errors.Join(errTLS, errTLCP)
 }

@@ -60,8 +60,14 @@ func TestAUnitsOwnPKCS12AndSM2Pair(t *testing.T) {
 	} {
 		wrong := cfg
 		spoil(&wrong.Own)
-		if err := New(wrong).Check(); err == nil || !strings.Contains(err.Error(), want) {
+		if err := wrong.Own.Check(); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%v, want a word of %q", err, want)
+		}
+		a := New(wrong)
+		_, errTLS := a.TLS()
+		_, errTLCP := a.Identity()
+		if notices := a.Notices(time.Now()); errTLS != nil || errTLCP != nil || len(notices) != 1 {
+			t.Errorf("%s: got %v, %v and the notices %v, want the site's own certificates and one notice", want, errTLS, errTLCP, notices)
 		}
 	}
 }

@@ -22,7 +22,9 @@ func (a *Authority) Identity() (*tlcp.Identity, error) { return a.identityAt(tim
 func (a *Authority) identityAt(now time.Time) (*tlcp.Identity, error) {
 	// If the organization has configured its own certificates, they are used instead of those that the site issues.
 	if a.cfg.Own.SigningCertificate != "" {
-		return a.ownTLCP.get()
+		if own, _ := a.ownTLCP.reload(); own != nil {
+			return own, nil
+		}
 	}
 	a.sm2.Lock()
 	defer a.sm2.Unlock()

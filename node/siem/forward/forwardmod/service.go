@@ -4,6 +4,7 @@ import (
 	"context"
 	"crypto/tls"
 	"crypto/x509"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -67,7 +68,7 @@ func (m *Module) newTarget(c *config.Share) (*forward.Target, error) {
 	}
 	cfg.Open, err = transportFactory(c)
 	if err != nil {
-		return nil, err
+		cfg.Open = func() forward.Transport { return &waitingTransport{share: c} }
 	}
 	classes := map[string]event.Class{
 		"third-party": event.ClassAlert,
@@ -100,8 +101,42 @@ func ruleLines(names []string, suffix string) (list []string) {
 	return list
 }
 
-// transportFactory returns a function that creates a target's transport. It reads the target's files immediately, so
-// that mistakes are found at startup.
+// CheckFiles opens the files that the targets name, and returns why they cannot be used.
+func CheckFiles(cfg *config.Config) (errs error) {
+	for _, c := range cfg.Share {
+		if _, err := transportFactory(&c); err != nil {
+			errs = errors.Join(errs, fmt.Errorf("share with %s: %w", c.Name, err))
+		}
+	}
+	return errs
+}
+
+// waitingTransport stands for that of a target whose files were broken at the start. Its events wait until they are repaired.
+type waitingTransport struct {
+	share  *config.Share
+	opened forward.Transport
+}
+
+// Send implements forward.Transport.
+func (t *waitingTransport) Send(ctx context.Context, messages [][]byte) (undelivered [][]byte, _ error) {
+	if t.opened == nil {
+		open, err := transportFactory(t.share)
+		if err != nil {
+			return messages, err
+		}
+		t.opened = open()
+	}
+	return t.opened.Send(ctx, messages)
+}
+
+// Close implements forward.Transport.
+func (t *waitingTransport) Close() {
+	if t.opened != nil {
+		t.opened.Close()
+	}
+}
+
+// transportFactory reads a target's files, and returns a function that creates its transport.
 func transportFactory(c *config.Share) (func() forward.Transport, error) {
 	tlsConfig := &tls.Config{MinVersion: tls.VersionTLS12}
 	// Authorities is a PEM file of trusted CA certificates. usertext.PlainText converts a file's text encoding to
