@@ -2,11 +2,13 @@ package response
 
 import (
 	"context"
+	"net/netip"
 	"slices"
 
 	"fengsui/internal/netrange"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/plan"
+	"fengsui/node/soc/triage"
 )
 
 // An order is a request to block or isolate an address on one device. It may have to wait for approvals, each from a
@@ -103,15 +105,22 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 // needsConfirmation reports whether a person must confirm an alert before the rule acts on it. Alerts from logs are not
 // trusted, because anyone who can send a log line can put any address in it.
 //
-// By default, such an alert needs confirmation only if the address to act on is inside the site's own networks. The
-// rule's Logs setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule with approvers of its
-// own needs no confirmation. Neither does a procedure step, for which c.group, the alert group, is nil.
+// By default, such an alert needs confirmation if its sender is unverified, or the address to act on is inside the site's
+// own networks. The rule's Logs setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule with
+// approvers of its own needs no confirmation. Neither does a procedure step, for which c.group, the alert group, is nil.
 func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c cause) bool {
 	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
 		return false
 	}
-	confirmIfFromLogs := rule.Logs == plan.ConfirmLogs || f.cfg.Inside(netrange.ParseUnmapped(c.Target).Addr())
-	return confirmIfFromLogs && f.cfg.FromLogs(ctx, c.group)
+	isInside := f.cfg.Inside(netrange.ParseUnmapped(c.Target).Addr())
+	return (rule.Logs == plan.ConfirmLogs || isInside || hasUnverifiedSender(c.group)) && f.cfg.FromLogs(ctx, c.group)
+}
+
+// hasUnverifiedSender reports whether the logs of a group came from an address that is neither the attacked host nor a
+// declared relay. A sender with a name has proved it.
+func hasUnverifiedSender(g *triage.Group) bool {
+	_, err := netip.ParseAddr(g.Sender)
+	return err == nil && g.SenderTrust == "" && g.Sender != g.Victim && g.Sender != g.HostAddress
 }
 
 // isUnconfirmed reports whether an order still waits for a person to confirm its alert from logs or its inferred

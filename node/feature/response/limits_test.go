@@ -8,6 +8,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fengsui/analyze/alert"
 	"fengsui/node/feature/response/driver"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/plan"
@@ -32,6 +33,27 @@ func (s *site) withRules(rules ...plan.Act) {
 		cfg.Plan = func() *plan.Plan { return &p }
 		cfg.FromLogs = func(_ context.Context, g *triage.Group) bool { return g.Detector == "sigma" }
 	})
+}
+
+func TestABlockOnTheWordOfAnUnverifiedSenderWaits(t *testing.T) {
+	for _, c := range []struct {
+		sender, trust string
+		waits         bool
+	}{{"10.9.9.9", "", true}, {"10.9.9.9", alert.TrustRelay, false}, {server, "", false}, {"web1.corp", "", false}} {
+		withFirewall(t, func(t *testing.T, s *site) {
+			s.withRules(plan.Act{ID: "r", Alert: &plan.AlertSelector{Level: 2}, Do: plan.Block, Whom: plan.Attacker, For: time.Hour, Most: 30})
+			s.alert("sigma", 1, attacker, server)
+			unlock := s.locked()
+			g := &s.groups[0]
+			g.Sender, g.SenderTrust, g.Attacker, g.Victim = c.sender, c.trust, attacker, server
+			unlock()
+			if c.waits {
+				s.after(2*time.Second, "")
+				must(s.Approve(t.Context(), officer, s.reaches("", Waiting).ID))
+			}
+			s.after(2*time.Second, blocked)
+		})
+	}
 }
 
 func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {
