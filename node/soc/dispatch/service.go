@@ -81,8 +81,10 @@ func New(cfg Config) *Service {
 		People:  svc.Directory.View,
 		Duty:    svc.Duty,
 		Members: svc.accountsByGroup,
-		Plan:    svc.notifyPlan,
-		Logger:  cfg.Logger,
+
+		ListStopped: svc.listStoppedAccounts,
+		Plan:        svc.notifyPlan,
+		Logger:      cfg.Logger,
 	})
 	return svc
 }
@@ -93,6 +95,15 @@ func (svc *Service) accountNames() (names []string, err error) {
 		names = append(names, a.Name)
 	}
 	return names, err
+}
+
+func (svc *Service) listStoppedAccounts() map[string]bool {
+	accounts, _ := svc.cfg.Accounts() // a message that cannot be checked is still sent
+	stopped := map[string]bool{}
+	for _, a := range accounts {
+		stopped[a.Name] = a.Stopped != ""
+	}
+	return stopped
 }
 
 func (svc *Service) accountsByGroup() map[string][]string {

@@ -23,7 +23,6 @@ import (
 	"fengsui/node/siem/records/recordsmod"
 	"fengsui/node/soc/directory"
 	"fengsui/node/soc/dispatch"
-	"fengsui/node/soc/notify"
 	"fengsui/node/soc/plan"
 	"fengsui/node/soc/triage"
 	"fengsui/node/storage/ingest"
@@ -169,16 +168,8 @@ func (m *Module) commitDirectory(ctx context.Context, filings [][]byte) error {
 	return err
 }
 
-// CanNotify reports whether the site has a duty roster and an enabled channel.
+// CanNotify reports whether somebody is on duty, and an alert would be delivered now.
 func (m *Module) CanNotify() (bool, error) {
-	channels, err := m.Service.Notifier.Channels()
-	if err != nil {
-		return false, err
-	}
-	roster, err := m.Service.Duty.Latest()
-	if err != nil {
-		return false, err
-	}
-	return roster != nil &&
-		slices.ContainsFunc(channels, func(s notify.ChannelStatus) bool { return !s.Channel.Off }), nil
+	reach, err := m.Service.Notifier.Reach()
+	return reach.OnDuty && reach.Deliveries > 0, err
 }

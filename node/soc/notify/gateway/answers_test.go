@@ -7,6 +7,8 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"net/http"
+	"net/http/httptest"
 	"net/mail"
 	"strconv"
 	"strings"
@@ -105,5 +107,23 @@ func TestASenderMayHaveAName(t *testing.T) {
 		if s.Check() == nil {
 			t.Errorf("%q is accepted", s.From)
 		}
+	}
+}
+
+func TestFeishusRateLimitIsReadAtAnyStatus(t *testing.T) {
+	for answer, want := range map[string]error{
+		`{"code":9499,"msg":"too many request"}`: gateway.ErrRateLimited,
+		`{"code":0}`:                             gateway.ErrRefused,
+		`Bad Request`:                            gateway.ErrRefused,
+	} {
+		web := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			http.Error(w, answer, http.StatusBadRequest)
+		}))
+		s := gatewaytest.HTTP(t, gateway.Feishu, "")
+		s.Address = web.URL
+		if err := s.Send(t.Context(), hostile()); !errors.Is(err, want) {
+			t.Errorf("%s: got %v, want %v", answer, err, want)
+		}
+		web.Close()
 	}
 }

@@ -36,24 +36,21 @@ func (g *Gateway) sendFeishu(ctx context.Context, msg Message) error {
 		message["sign"] = signFeishu(now, g.Secret)
 	}
 	body, err := g.postToRobot(ctx, g.Address, message)
-	if err != nil {
-		return err
-	}
 	var answer struct {
 		Code       *int
 		StatusCode *int // the older name of Code
 		Msg        string
 	}
 	if json.Unmarshal(body, &answer) != nil || answer.Code == nil && answer.StatusCode == nil {
-		return errNotRobot
+		return cmp.Or(err, errNotRobot)
 	}
 	code := *cmp.Or(answer.Code, answer.StatusCode)
 	isTooMany := code == feishuBadRequest && strings.Contains(strings.ToLower(answer.Msg), "too many")
 	switch {
-	case code == 0:
-		return nil
-	case code == feishuRateLimited || isTooMany:
+	case code == feishuRateLimited || isTooMany: // it may come with the status 400
 		return fmt.Errorf("%w: Feishu returned code %d", ErrRateLimited, code)
+	case code == 0, err != nil && feishuAdvice[code] == "":
+		return err
 	case feishuAdvice[code] != "":
 		return fmt.Errorf("the Feishu robot refuses with code %d: %s", code, feishuAdvice[code])
 	}

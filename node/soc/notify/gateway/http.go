@@ -24,7 +24,7 @@ const (
 	maxResponseBytes = 64 << 10
 )
 
-// call sends a POST with body, or a GET if body is empty, and returns the response body.
+// call sends a POST with body, or a GET if body is empty, and returns the response body, also with the error for a status.
 func (g *Gateway) call(ctx context.Context, address string, header http.Header, body []byte) (httpreply.Reply, error) {
 	method := http.MethodPost
 	if len(body) == 0 {
@@ -65,15 +65,16 @@ func (g *Gateway) call(ctx context.Context, address string, header http.Header, 
 		return httpreply.Reply{}, g.describeFailure(err)
 	}
 	defer resp.Body.Close()
+	body, err = io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
+	reply := httpreply.Decode(resp.Header.Get("Content-Type"), body)
 	if resp.StatusCode/100 != 2 {
 		// A proxy can answer in the gateway's place only if the request is not inside a TLS tunnel.
-		return httpreply.Reply{}, g.statusError(resp.StatusCode, proxy != nil && r.URL.Scheme == "http")
+		return reply, g.statusError(resp.StatusCode, proxy != nil && r.URL.Scheme == "http")
 	}
-	body, err = io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes))
 	if err != nil {
 		return httpreply.Reply{}, g.describeFailure(err)
 	}
-	return httpreply.Decode(resp.Header.Get("Content-Type"), body), nil
+	return reply, nil
 }
 
 // statusError returns the error for a response that does not have a 2xx status.

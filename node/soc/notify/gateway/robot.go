@@ -101,10 +101,7 @@ func (g *Gateway) postToRobot(ctx context.Context, address string, message map[s
 		return nil, fmt.Errorf("write the request: %w", err)
 	}
 	reply, err := g.call(ctx, address, http.Header{"Content-Type": {jsonType + "; charset=utf-8"}}, body)
-	if err != nil {
-		return nil, err
-	}
-	return []byte(reply.Text()), nil
+	return []byte(reply.Text()), err
 }
 
 // signedAddress adds DingTalk's signature, if the robot has a key.
