@@ -101,7 +101,7 @@ test-data: ## fetch the public test data (or SETS of it) into .cache/data, by co
 test-system: test-all ## make test-all, then what it skipped: tests that need other programs, root or namespaces
 	@$(MAKE) --no-print-directory test-skipped
 test-skipped: debian-tools
-	deploy/unpack openssh frr postgresql mariadb samba slapd krb5 ansible-collections
+	deploy/unpack openssh frr postgresql mariadb samba slapd krb5 ansible-collections vmauth
 	@$(TESTRUN) -system $(PACKAGES)
 
 # The parts of .ci/checks.txt.

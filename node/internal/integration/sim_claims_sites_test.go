@@ -86,8 +86,10 @@ func (c *siteClaims) verifyRevoked(n *simNode, site api.Site) {
 			continue
 		}
 		have, _ := above.alerts(site.Site) // an error shows no alert
-		isCutOff := !slices.ContainsFunc(have, func(sid uint32) bool { return sid > after })
-		c.verifyClaim(n, "revoked", isCutOff, "%s has alerts that %s raised after %s", above.cfg.Site, site.Site, c.cutOffAt)
+		// Only the test's own alerts are numbered in the order in which they were raised.
+		isCutOff := !slices.ContainsFunc(have, func(sid uint32) bool { return sid > after && sid <= uint32(c.raised) })
+		c.verifyClaim(n, "revoked", isCutOff, "%s has the alerts %v of %s, which had raised %d by %s",
+			above.cfg.Site, have, site.Site, after, c.cutOffAt)
 	}
 }
 

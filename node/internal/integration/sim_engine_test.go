@@ -12,14 +12,11 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"strconv"
 	"strings"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
-
-	"fengsui/capture/event"
 )
 
 // simEngine is a real engine of the event store, for all machines of a simulated tree. It must be started outside the
@@ -71,30 +68,29 @@ func (e *simEngine) addMachine(n *simNode) string {
 	return e.url + "/" + n.cfg.Site + "/" + n.cfg.Listen
 }
 
-// ServeHTTP passes a request to the engine. A site finds only its own rows, and a full disk takes no new ones.
+// ServeHTTP passes a request to the engine. A full disk takes no new ones.
 func (e *simEngine) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	parts := strings.SplitN(r.URL.Path, "/", 4)
-	site, path := parts[1], "/"+parts[3]
+	path := "/" + parts[3]
 	machine, _ := e.machines.Load(parts[2])
-	query := r.URL.Query()
 	switch {
 	case path == "/flags":
 		fmt.Fprintln(w, `-retentionPeriod="100y"`)
 		return
-	case path == "/internal/insert" && machine.(*simNode).isDiskFull.Load():
+	case strings.HasPrefix(path, "/insert/") && machine.(*simNode).isDiskFull.Load():
 		http.Error(w, "the disk is full", http.StatusTooManyRequests)
 		return
-	case path == "/internal/insert":
+	case strings.HasPrefix(path, "/insert/"):
+		path = "/internal/insert" // the same rows, under the name that the embedded engine has for them
 		defer e.isStale.Store(true)
 	case strings.HasPrefix(path, "/select/"):
 		e.flush(r.Context())
-		query.Add("extra_stream_filters", `{`+event.Node.String()+`=~`+strconv.Quote(site+"/.*")+`}`)
 	}
 	proxy := httputil.ReverseProxy{
 		Transport: e.transport,
 		Rewrite: func(p *httputil.ProxyRequest) {
 			p.Out.URL.Scheme, p.Out.URL.Host = "http", "engine"
-			p.Out.URL.Path, p.Out.URL.RawQuery = path, query.Encode()
+			p.Out.URL.Path = path
 		},
 		ErrorHandler: func(w http.ResponseWriter, _ *http.Request, err error) {
 			http.Error(w, err.Error(), http.StatusBadGateway)

@@ -102,6 +102,9 @@ func (m *Module) openEvents() (err error) {
 		Losses:    pumpLosses{m},
 		Logger:    log,
 	}
+	if cfg.URL != "" {
+		pumpConfig.CountFound = copies[0].CountFound
+	}
 	if m.nodes != nil {
 		m.pumpToStorageNodes(&pumpConfig)
 	}

@@ -58,6 +58,11 @@ type Config struct {
 	Hold      time.Duration    // 0 = DefaultHold
 	Logger    *slog.Logger
 
+	// CountFound is set for an engine that may accept events and then lose them unnoticed. It returns how many of the
+	// events from first to last a search finds. None is older than since. If they are fewer than want, it changes the
+	// engine's Generation.
+	CountFound func(ctx context.Context, c event.Class, first, last, want uint64, since time.Time) (uint64, error)
+
 	// Losses, if set, learns of the events that the journal has accepted and that will never be stored.
 	Losses Losses
 
@@ -180,6 +185,7 @@ type feeder struct {
 	presentInEngine []uint64  // the events that the engine has within lookedUpRange
 	lookedUpRange   [2]uint64 // first and last sequence number of the latest lookup
 	missingBatch    event.Batch
+	resends         int // of the oldest unsettled events, because a search did not find them all
 
 	peer      *feeder // feeder of the other copy; nil if there is only one
 	copyIndex int
@@ -201,6 +207,7 @@ type batchGroup struct {
 	last            time.Time // when the last batch was delivered
 	end             wal.Position
 	stored, refused uint64 // numbers of events
+	span            eventSpan
 }
 
 // errEngineExited means that the engine process that accepted the unsettled batches is gone.
@@ -233,7 +240,7 @@ func (f *feeder) run(ctx context.Context) {
 			startingUntil = time.Time{}
 			f.setError(nil)
 		}
-		err := f.settle()
+		err := f.settle(ctx)
 		// If this copy is new or too far behind the other, skip its backlog.
 		if err == nil && f.mustSkip() {
 			err = f.skip()
@@ -260,7 +267,7 @@ func (f *feeder) run(ctx context.Context) {
 			continue // The next iteration handles the cause: a skip, the end of ctx, or an exit of the engine.
 		}
 		f.setError(nil)
-		f.trackUnsettled(at, stored, refused)
+		f.trackUnsettled(&b, at, stored, refused)
 		f.noteDelivery(at) // updates delivered and catchUpTo
 	}
 }
@@ -309,7 +316,7 @@ func (f *feeder) readBatch(ctx context.Context, b *event.Batch) (wal.Position, e
 }
 
 // trackUnsettled remembers a batch that the engine has accepted, until it is durable.
-func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
+func (f *feeder) trackUnsettled(b *event.Batch, at wal.Position, stored, refused uint64) {
 	now := time.Now()
 	if n := len(f.unsettled); n == 0 || now.Sub(f.unsettled[n-1].began) >= groupInterval {
 		f.unsettled = append(f.unsettled, batchGroup{began: now})
@@ -319,14 +326,22 @@ func (f *feeder) trackUnsettled(at wal.Position, stored, refused uint64) {
 	group.end = at
 	group.stored = group.stored + stored
 	group.refused = group.refused + refused
+	if f.CountFound != nil {
+		group.span.add(b)
+	}
 }
 
 // settle acknowledges to the journal the batches that the engine has held for long enough. It checks the generation
 // after reading the clock, which proves that the engine ran for the whole time.
-func (f *feeder) settle() error {
+func (f *feeder) settle(ctx context.Context) error {
 	now := time.Now()
 	for len(f.unsettled) > 0 && now.Sub(f.unsettled[0].last) >= f.Hold && f.Engine.Generation(f.class) == f.generation {
 		group := f.unsettled[0]
+		if f.CountFound != nil {
+			if err := f.confirmFound(ctx, &group); err != nil {
+				return err
+			}
+		}
 		if err := f.reader.Acknowledge(group.end, group.stored, group.refused); err != nil {
 			return err
 		}

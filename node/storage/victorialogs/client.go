@@ -23,7 +23,7 @@ import (
 
 // Errors that callers may check for.
 var (
-	ErrDown = errors.New("the event store's engine does not answer; it is started again by itself")
+	ErrDown = errors.New("the event store does not answer")
 	ErrFull = errors.New("the event store no longer accepts writes: its disk, or its quota, is full")
 )
 
@@ -42,7 +42,8 @@ type client struct {
 	url            string
 	class          classConfig
 	node           string
-	account        uint32 // tenant in a cluster
+	account        uint32  // tenant in a cluster
+	remote         *remote // nil unless the cluster is at Config.URL
 	proc           *process
 	clock          *clockguard.Guard // nil for a cluster at a URL, which drops rows by its own clock
 	http           *http.Client
@@ -106,6 +107,13 @@ func AllowLag(ctx context.Context) context.Context { return context.WithValue(ct
 // call makes one POST request, and the caller closes the response body. If body is nil, form is sent as the body;
 // otherwise form goes into the URL.
 func (c *client) call(ctx context.Context, path string, form url.Values, body []byte) (io.ReadCloser, error) {
+	if c.remote != nil {
+		return c.callRemote(ctx, path, form, body)
+	}
+	return c.send(ctx, path, form, body, 0 /* project */)
+}
+
+func (c *client) send(ctx context.Context, path string, form url.Values, body []byte, project uint32) (io.ReadCloser, error) {
 	// Generation 0 means that the embedded engine is not running.
 	if c.proc != nil && c.proc.generation() == 0 {
 		return nil, fmt.Errorf("%s: %w", c.class.name, ErrDown)
@@ -132,6 +140,7 @@ func (c *client) call(ctx context.Context, path string, form url.Values, body []
 	// A query names its tenant in a header. An insert does not, because each encoded row contains the tenant.
 	if c.account != 0 && path[:len("/select")] == "/select" {
 		r.Header.Set("AccountID", strconv.FormatUint(uint64(c.account), 10))
+		r.Header.Set("ProjectID", strconv.FormatUint(uint64(project), 10))
 	}
 	resp, err := c.http.Do(r)
 	if err != nil {
@@ -174,7 +183,12 @@ func (c *client) callAndDiscard(ctx context.Context, path string, form url.Value
 
 // Flush makes all inserted rows visible to queries. Without Flush, that takes a second.
 func (s *Store) Flush(ctx context.Context, class event.Class) error {
-	if err := s.clients[class].callAndDiscard(ctx, "/internal/force_flush", nil, nil); err != nil {
+	c := s.clients[class]
+	err := c.callAndDiscard(ctx, "/internal/force_flush", nil, nil)
+	if err != nil && c.remote != nil { // a proxy passes on only the public routes
+		err = c.remote.awaitVisible(ctx)
+	}
+	if err != nil {
 		return fmt.Errorf("make the store's newest rows visible: %w", err)
 	}
 	return nil
@@ -185,6 +199,11 @@ func (s *Store) Flush(ctx context.Context, class event.Class) error {
 // find the events to resend.
 func (s *Store) Has(ctx context.Context, class event.Class, first, last uint64) ([]uint64, error) {
 	cl := s.clients[class]
+	if cl.remote != nil {
+		if err := cl.remote.awaitRecovery(ctx); err != nil {
+			return nil, err
+		}
+	}
 	if err := s.Flush(ctx, class); err != nil {
 		return nil, err
 	}
@@ -201,5 +220,5 @@ func (s *Store) Has(ctx context.Context, class event.Class, first, last uint64) 
 		stored = append(stored, n)
 		return nil
 	})
-	return stored, err
+	return stored, cl.remote.noteOutcome(err)
 }

@@ -59,19 +59,26 @@ func run(t *testing.T, cfg victorialogs.Config) *victorialogs.Store {
 	return s
 }
 
-// cluster builds VictoriaLogs from its module and starts two storages and a front.
+// buildVictoriaLogs builds the makers' program from its module.
+func buildVictoriaLogs(t *testing.T) (binary string) {
+	t.Helper()
+	binary = filepath.Join(t.TempDir(), "victoria-logs")
+	testenv.DependOn(t, ".") // go.mod holds the version
+	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary,
+		"github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
+		t.Fatalf("build VictoriaLogs: %v: %s", err, out)
+	}
+	return binary
+}
+
+// cluster starts two storages and a front.
 func cluster(t *testing.T) *victorialogs.Store {
 	t.Helper()
 	if testing.Short() {
 		t.Skip("builds and starts a VictoriaLogs cluster")
 	}
 	dir := t.TempDir()
-	binary := filepath.Join(dir, "victoria-logs")
-	testenv.DependOn(t, ".") // go.mod holds the version
-	if out, err := testenv.Go(t, "build", "-ldflags", "-s -w", "-o", binary,
-		"github.com/VictoriaMetrics/VictoriaLogs/app/victoria-logs").CombinedOutput(); err != nil {
-		t.Fatalf("build VictoriaLogs: %v: %s", err, out)
-	}
+	binary := buildVictoriaLogs(t)
 	start := func(name string, args ...string) string {
 		l, err := net.Listen("tcp", "127.0.0.1:0")
 		if err != nil {
@@ -80,7 +87,7 @@ func cluster(t *testing.T) *victorialogs.Store {
 		addr := l.Addr().String()
 		l.Close()
 		cmd := exec.Command(binary, append(args, "-httpListenAddr="+addr, "-storageDataPath="+filepath.Join(dir, name),
-			"-search.maxQueryLen=1MB", "-defaultMsgValue=-")...)
+			"-search.maxQueryLen=1MB")...)
 		if err := cmd.Start(); err != nil {
 			t.Fatal(err)
 		}

@@ -15,6 +15,10 @@ import (
 // Copy inserts rows from another store unchanged. Encrypted values stay encrypted.
 func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 	cl := s.clients[c]
+	project, err := cl.findProject(ctx)
+	if err != nil {
+		return fmt.Errorf("copy %d events: %w", len(rows), err)
+	}
 	var body []byte
 	var words logsql.Words
 	for _, r := range rows {
@@ -23,9 +27,9 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 			return fmt.Errorf("copy an event: read its time: %w", err)
 		}
 		// Encode the row in the engine's binary format (see protocolVersion). It begins with the tenant: an account ID
-		// and project ID 0.
+		// and a project ID.
 		body = binary.BigEndian.AppendUint32(body, cl.account)
-		body = binary.BigEndian.AppendUint32(body, 0)
+		body = binary.BigEndian.AppendUint32(body, project)
 		// Encode the fields. The first is the part tag, with a placeholder value. The time and the stream columns are
 		// left out, because they are not stored as fields.
 		fields := appendText(appendText(nil, columnPart), partKnown)
@@ -56,7 +60,7 @@ func (s *Store) Copy(ctx context.Context, c event.Class, rows []Row) error {
 	if len(body) == 0 {
 		return nil
 	}
-	if err := cl.callAndDiscard(ctx, "/internal/insert", url.Values{"version": {protocolVersion}}, body); err != nil {
+	if err := cl.callAndDiscard(ctx, cl.standardInsertPath(), url.Values{"version": {protocolVersion}}, body); err != nil {
 		return fmt.Errorf("copy %d events: %w", len(rows), err)
 	}
 	return nil

@@ -24,10 +24,17 @@ const (
 )
 
 // insertPath returns the URL path for inserts. An embedded engine has an endpoint that gathers rows into full blocks; a
-// cluster has only the standard one.
+// cluster has only the standard ones.
 func (c *client) insertPath() string {
 	if c.proc != nil {
 		return "/insert/blocks"
+	}
+	return c.standardInsertPath()
+}
+
+func (c *client) standardInsertPath() string {
+	if c.remote != nil {
+		return publicInsertPath
 	}
 	return "/internal/insert"
 }
@@ -35,6 +42,9 @@ func (c *client) insertPath() string {
 // encodeRange encodes the events from first up to end as rows. The caller returns the encoder to the pool.
 func (c *client) encodeRange(b *event.Batch, first, end int) *rowEncoder {
 	encoder := c.encoders.Get().(*rowEncoder)
+	if c.remote != nil { // Insert has found the tenant
+		encoder.projectID, encoder.needsMessage = c.remote.tenant.Load().project, true
+	}
 	encoder.reset(time.Now(), c.class.insertRetention())
 	// If the system clock may have jumped, also accept event times near the time that it was expected to show. A nil
 	// clock guard counts as trusted.
@@ -64,6 +74,9 @@ func (s *Store) Insert(ctx context.Context, class event.Class, b *event.Batch) e
 	}
 	if b.Len() == 0 {
 		return nil
+	}
+	if _, err := cl.findProject(ctx); err != nil {
+		return fmt.Errorf("insert %d events into the store: %w", b.Len(), err)
 	}
 	form := url.Values{"version": {protocolVersion}}
 	// Ask the engine to write alerts in order, so that a crash can lose only the newest ones. The component that copies

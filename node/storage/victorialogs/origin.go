@@ -8,6 +8,7 @@ func (s *Store) ForNode(node string) *Store {
 	other.cfg.Node = node
 	for i, c := range s.clients {
 		other.clients[i] = newClient(c.url, node, c.account, c.class, c.proc, s.cfg.NewEncryptor)
+		other.clients[i].remote = c.remote
 		other.clients[i].http = c.http
 	}
 	return other

@@ -2,6 +2,7 @@ package victorialogs
 
 import (
 	"encoding/binary"
+	"slices"
 	"strconv"
 	"time"
 	"unicode/utf8"
@@ -43,10 +44,13 @@ const (
 type rowEncoder struct {
 	node      string
 	accountID uint32
-	encryptor ValueEncryptor  // nil = no encryption
-	streams   *streamAssigner // chooses the stream for a row with custom field names
-	words     logsql.Words
-	bytes     []byte
+	projectID uint32
+	// needsMessage is set if the engine has no suitable default for a row without a message.
+	needsMessage bool
+	encryptor    ValueEncryptor  // nil = no encryption
+	streams      *streamAssigner // chooses the stream for a row with custom field names
+	words        logsql.Words
+	bytes        []byte
 	// lastRowWithField detects duplicate fields. It is indexed by event.Name, and holds the rowNumber of the last row
 	// that had the field.
 	lastRowWithField []uint32
@@ -137,9 +141,8 @@ func (r *rowEncoder) add(e *event.Event) {
 	r.spans = r.spans[:0]
 	r.truncated = false
 	rowStart := len(r.bytes)
-	// The tenant consists of the account ID and project ID 0.
 	b := binary.BigEndian.AppendUint32(r.bytes, r.accountID)
-	b = binary.BigEndian.AppendUint32(b, 0)
+	b = binary.BigEndian.AppendUint32(b, r.projectID)
 	b = append(b, 0, 0) // placeholder for the length of the stream tags: a two-byte varint, so below 2^14
 	streamStart := len(b)
 	// The engine groups rows with equal tags into a stream. The tag named "part" divides the rows of one event kind
@@ -173,6 +176,10 @@ func (r *rowEncoder) add(e *event.Event) {
 		r.encryptor.Start(e)
 	}
 	r.addFields(e, rowStart)
+	message := &r.known.byName[event.Message]
+	if r.needsMessage && !slices.ContainsFunc(r.spans, func(s fieldSpan) bool { return !s.isCustom && s.rank == message.rank }) {
+		r.addText(message, noMessage)
+	}
 	r.addWords()
 	putTwoByteVarint(r.bytes[countOffset:], len(r.spans))
 	if len(r.customFields) > 0 {

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"log/slog"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"time"
 
@@ -250,8 +251,10 @@ func New(cfg Config) (*Store, error) {
 		}
 		if cfg.URL != "" {
 			cls.cluster = &s.clusterRetention
-			// In a cluster at a URL, each class is its own tenant, numbered from 1.
+			// In a cluster at a URL, each class is its own account, numbered from 1, and each site its own project.
 			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), cls, nil, cfg.NewEncryptor)
+			site, _, _ := strings.Cut(cfg.Node, "/")
+			s.clients[i].remote = &remote{site: site}
 			continue
 		}
 		if cfg.Nodes != nil {
@@ -302,14 +305,17 @@ func (s *Store) Ready(ctx context.Context) error {
 }
 
 // Generation identifies the running instance of a class's engine. If it returns the same value before an Insert and at
-// some later time, the engine has not exited in between. 0 means that no engine is running. A cluster at a URL always
-// has generation 1.
+// some later time, the engine has not exited in between. 0 means that no engine is running. A cluster at a URL gets
+// a new generation whenever it is found to have lost rows.
 func (s *Store) Generation(c event.Class) uint64 {
 	if s.pools != nil {
 		return s.pools[c].Generation()
 	}
 	if p := s.clients[c].proc; p != nil {
 		return p.generation()
+	}
+	if r := s.clients[c].remote; r != nil {
+		return 1 + r.losses.Load()
 	}
 	return 1
 }
