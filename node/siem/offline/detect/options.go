@@ -139,6 +139,9 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	s.reputation = raw.reputation
 	s.indicators = raw.indicators
 	s.yara = raw.yara
+	if s.builtin && s.repairs == (pipeline.Repairs{}) { // as on a node
+		s.repairs = pipeline.AllRepairs()
+	}
 	// A capture taken on the sending host has both wrong checksums and IP headers whose length is zero. Turning off
 	// checksum validation therefore also enables the repair of those headers.
 	s.repairs.ZeroLength = s.repairs.ZeroLength || !s.validateChecksums
