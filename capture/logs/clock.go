@@ -46,23 +46,34 @@ func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) time
 	if rounded := skew.Round(time.Hour); (skew-rounded).Abs() <= offsetTolerance && skew.Abs() < 23*time.Hour {
 		hours = int(rounded / time.Hour)
 	} else if skew < 0 {
-		s.correction.lastLate.Store(now.UnixNano())
+		s.lastLate.Store(now.UnixNano())
 	}
-	if hours != 0 && s.correction.shouldCorrect(hours, at, now, assumed) {
+	if hours != 0 && s.clock.Load() == nil {
+		s.clock.CompareAndSwap(nil, &wrongClock{})
+	}
+	clock := s.clock.Load()
+	if clock == nil {
+		return at
+	}
+	if hours != 0 && clock.correction.shouldCorrect(hours, at, now, time.Unix(0, s.lastLate.Load()), assumed) {
 		at = at.Add(-time.Duration(hours) * time.Hour)
 		hours = 0
 	}
-	s.clockOffset.record(hours, at, now, assumed)
+	clock.offset.record(hours, at, now, assumed)
 	return at
 }
 
 // AssumeZone says that an input has read the times of its events in a zone that they do not name.
 func (s *Sender) AssumeZone(zone *time.Location) { s.fieldZone.Store(zone) }
 
+// wrongClock is what is known of a sender that has had lines off by whole hours. Most have none.
+type wrongClock struct {
+	offset     offsetTracker
+	correction corrector
+}
+
 // corrector decides whether lines that are off by whole hours are the present ones of a wrong clock.
 type corrector struct {
-	lastLate atomic.Int64 // when the last line arrived that was late by any other time, in nanoseconds since 1970
-
 	mu          sync.Mutex
 	hours       int
 	first, last time.Time // the arrivals of the present run of lines with that offset
@@ -74,10 +85,9 @@ const (
 	maxRunPause   = 2 * 24 * time.Hour
 )
 
-func (c *corrector) shouldCorrect(hours int, at, now time.Time, assumed *time.Location) bool {
+func (c *corrector) shouldCorrect(hours int, at, now, lastLate time.Time, assumed *time.Location) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	lastLate := time.Unix(0, c.lastLate.Load())
 	if hours != c.hours || now.Sub(c.last) > maxRunPause || !lastLate.Before(c.first) {
 		c.hours, c.first = hours, now
 	}
@@ -117,7 +127,10 @@ func (c *offsetTracker) record(hours int, at, now time.Time, assumed *time.Locat
 
 // ClockOffset returns the whole-hour offset of the recent timestamps that were not corrected, or the zero value.
 func (s *Sender) ClockOffset(now time.Time) (o ClockOffset) {
-	c := &s.clockOffset
+	if s.clock.Load() == nil {
+		return o
+	}
+	c := &s.clock.Load().offset
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.score.Load() < minOffsetScore || now.Sub(c.lastSeen) > offsetTTL {

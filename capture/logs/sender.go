@@ -25,9 +25,9 @@ type Sender struct {
 
 	OnLoss func(lines uint64) // called by CountLost; may be nil
 
-	clockOffset offsetTracker
-	correction  corrector
-	fieldZone   atomic.Pointer[time.Location] // see AssumeZone
+	clock     atomic.Pointer[wrongClock]
+	lastLate  atomic.Int64                  // when the last line arrived that was late by no whole hours, in nanoseconds since 1970
+	fieldZone atomic.Pointer[time.Location] // see AssumeZone
 
 	lines, bytes, shed, truncated, unparsed atomic.Uint64
 

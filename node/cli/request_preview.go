@@ -109,6 +109,7 @@ var commandLines = map[string]string{
 	"set-relay":              "relay set",
 	"declare-scanner":        "relay set {address} --kind scanner --subtree",
 	"set-remote-access":      "uplink allow {access}",
+	"set-backup-schedule":    "node backup --hours {hours}",
 	"set-retention":          "store retention {1} {days}",
 	"set-role":               "role set {role}",
 	"set-roster":             "duty roster",

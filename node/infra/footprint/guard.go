@@ -41,6 +41,7 @@ type guard struct {
 	// statmFiles holds the open statm file of each watched child, by process ID. The systemd service hides a child
 	// once that has confined itself, but an open file stays readable.
 	statmFiles sync.Map
+	latest     measurement
 }
 
 var processGuard = &guard{proc: os.DirFS("/proc"), pid: os.Getpid(), parentPID: os.Getppid()}

@@ -32,19 +32,23 @@ func (u Usage) Total() int64 { return u.Own + u.Others + u.Rings }
 // maxUsageAge lets the nodes that share a process share a measurement, which reads the files of all their children.
 const maxUsageAge = 900 * time.Millisecond
 
-var latest struct {
-	sync.Mutex
+// measurement is the outcome of the latest call of [Measure].
+type measurement struct {
+	mu    sync.Mutex
 	at    time.Time
 	usage Usage
 	err   error
 }
 
 // Measure returns the usage of less than a second ago.
-func Measure() (Usage, error) {
-	latest.Lock()
-	defer latest.Unlock()
+func Measure() (Usage, error) { return processGuard.measureShared() }
+
+func (g *guard) measureShared() (Usage, error) {
+	latest := &g.latest
+	latest.mu.Lock()
+	defer latest.mu.Unlock()
 	if time.Since(latest.at).Abs() > maxUsageAge {
-		latest.usage, latest.err = processGuard.measure()
+		latest.usage, latest.err = g.measure()
 		latest.at = time.Now()
 	}
 	return latest.usage, latest.err

@@ -268,7 +268,7 @@ var settable = [Count]Limit{
 		Source:       "node/siem/collector.sendersMax",
 		Min:          100,
 		Max:          1 << 20,
-		ItemBytes:    450,
+		ItemBytes:    350,
 		Description:  Text{"senders in the statistics of one input", "一个日志输入分别统计的发送方"},
 		WhenReached: Text{
 			"Further ones are counted together, and their silence raises no alert. Their logs are kept.",

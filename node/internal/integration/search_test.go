@@ -111,13 +111,13 @@ func TestAProvinceFindsACountysLogsByEveryFormOfSearch(t *testing.T) {
 	w.until("both warnings of an export", func() error {
 		var warnings []string
 		export := searchmod.ExportEventsRequest{
-			QueryRequest: request("host.nme=oa or !失败"),
+			QueryRequest: request("host.nme=oa or proces.name=cmd"),
 			Format:       "csv",
 			Warn:         func(text string) { warnings = append(warnings, text) },
 		}
 		err := searchmod.ExportEvents(t.Context(), province.Client, export, io.Discard)
 		if err != nil || len(warnings) != 2 || !strings.HasSuffix(warnings[0], "did you mean host.name?") ||
-			!strings.Contains(warnings[1], `write *"失败"* in`) {
+			!strings.Contains(warnings[1], "did you mean process.name?") {
 			return fmt.Errorf("%q, %w", warnings, err)
 		}
 		return nil

@@ -73,7 +73,7 @@ func (n *testNode) parseConfigWith(additions ...map[string]any) (*config.Config,
 	return config.Parse("fengsui.yaml", n.w.dir, sure(json.Marshal(keys)), transports.All())
 }
 
-// tryStartWith returns the error with which a node refuses to start with further keys, or nil.
+// tryStartWith returns the errors with which the check and the start of a node refuse further keys, or nil.
 func (n *testNode) tryStartWith(keys map[string]any) error {
 	cfg, err := n.parseConfigWith(keys)
 	if err != nil {
@@ -81,7 +81,8 @@ func (n *testNode) tryStartWith(keys map[string]any) error {
 	}
 	ctx, cancel := context.WithCancel(n.w.t.Context())
 	defer cancel()
-	return node.Run(ctx, *cfg, node.Options{Logger: n.w.log, Version: "test", Ready: cancel, Raft: patientLeaders, Engine: n.w.engine})
+	options := node.Options{Logger: n.w.log, Version: "test", Ready: cancel, Raft: patientLeaders, Engine: n.w.engine}
+	return errors.Join(node.CheckConfig(cfg), node.Run(ctx, *cfg, options))
 }
 
 func (n *testNode) callRoute(route string, body any) (string, error) {

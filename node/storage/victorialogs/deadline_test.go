@@ -33,6 +33,7 @@ func TestTheEndOfASearchClosesItsRequest(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+		s.clients[event.ClassLog].remote.tenant.Store(&tenant{})
 		gotRow := false
 		err = s.Query(ctx, event.ClassLog, Query{Query: "*"}, func(Row) error {
 			gotRow = true

@@ -93,6 +93,7 @@ export default {
     'remove-input': ['删除日志接入', 'remove a log input'],
     'last-packets': ['查看最新报文', 'view the latest packets'],
     'set-home-networks': ['设置内网网段', 'set the home networks'],
+    'set-backup-schedule': ['设置定时备份', 'set the schedule of backups'],
     'set-retention': ['设置保存期限', 'set a retention period'],
     'keep-evidence': ['设置证据留存', 'configure evidence retention'],
     'set-blocking-method': ['设置封禁方式', 'set the blocking method'],
