@@ -30,8 +30,13 @@ type Reply struct {
 	readings []string
 }
 
-// Text returns the body as UTF-8.
-func (r Reply) Text() string { return r.readings[0] }
+// Text returns the body as UTF-8. It is empty for the zero Reply, which stands for no response.
+func (r Reply) Text() string {
+	if len(r.readings) == 0 {
+		return ""
+	}
+	return r.readings[0]
+}
 
 // Check returns nil if the body confirms the delivery.
 //

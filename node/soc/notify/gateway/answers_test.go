@@ -127,3 +127,15 @@ func TestFeishusRateLimitIsReadAtAnyStatus(t *testing.T) {
 		web.Close()
 	}
 }
+
+func TestARobotThatDoesNotAnswerIsAnError(t *testing.T) {
+	web := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { panic(http.ErrAbortHandler) }))
+	defer web.Close()
+	for _, kind := range []string{gateway.Feishu, gateway.DingTalk, gateway.WeCom} {
+		s := gatewaytest.HTTP(t, kind, "")
+		s.Address = web.URL
+		if err := s.Send(t.Context(), hostile()); err == nil {
+			t.Errorf("%s: got no error, want one", kind)
+		}
+	}
+}
