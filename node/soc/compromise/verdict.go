@@ -155,9 +155,6 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 	slices.SortFunc(v.grounds, compareGrounds)
 	v.certainty = certaintyOf(v.grounds, v.confirmed)
 	v.unverified = ix.restsOnUnverified(h, &v)
-	if v.unverified && v.certainty == Compromised { // anybody can have forged the evidence
-		v.certainty = HighlySuspect
-	}
 	ix.setTimes(&v)
 	return v
 }
