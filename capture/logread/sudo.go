@@ -9,7 +9,7 @@ import (
 const (
 	// sudo splits an entry at 980 bytes by default, so a much shorter one is complete.
 	minSplitEntryBytes = 400
-	// maxSplitCommands and maxJoinedCommandBytes limit what is kept for further parts.
+	// maxSplitCommands and maxJoinedCommandBytes limit the commands that wait for further parts.
 	maxSplitCommands      = 256
 	maxJoinedCommandBytes = 32 << 10
 	continuationMark      = " : (command continued) "

@@ -66,7 +66,7 @@ func (s *Sender) RecordTimestamp(at, now time.Time, assumed *time.Location) time
 // AssumeZone says that an input has read the times of its events in a zone that they do not name.
 func (s *Sender) AssumeZone(zone *time.Location) { s.fieldZone.Store(zone) }
 
-// wrongClock is what is known of a sender that has had lines off by whole hours. Most have none.
+// wrongClock tracks and corrects a clock that is off by whole hours. A sender gets one with its first such line.
 type wrongClock struct {
 	offset     offsetTracker
 	correction corrector
