@@ -158,7 +158,7 @@ func (f *forest) play(next, end uint64) {
 		if err == nil {
 			continue
 		}
-		f.t.Errorf("trees %d to %d: %v\n%s", next, end-1, err, out[:min(len(out), 16<<10)])
+		f.t.Errorf("trees %d to %d: %v\n%s%.16384s", next, end-1, err, listClockStoppers(string(out)), out)
 		known := f.outcomes(next, end)
 		for next < end && known[next] != nil {
 			next++
@@ -168,6 +168,19 @@ func (f *forest) play(next, end uint64) {
 			(&outcome{Seed: next, Fault: describeCrash(string(out))}).append(f.t, f.file)
 		}
 	}
+}
+
+// listClockStoppers returns the goroutines of a dump that keep a bubble's clock from advancing, such as one that waits
+// for a mutex. Among thousands of others they would be cut off.
+func listClockStoppers(output string) string {
+	var stoppers strings.Builder
+	for stack := range strings.SplitSeq(output, "\n\n") {
+		heading, _, _ := strings.Cut(stack, "\n")
+		if strings.Contains(heading, "synctest bubble") && !strings.Contains(heading, "(durable)") {
+			stoppers.WriteString(stack + "\n\n")
+		}
+	}
+	return stoppers.String()
 }
 
 // describeCrash returns the runtime's message and the first place in our code, from the output of a process.

@@ -1,7 +1,9 @@
 package blocking
 
 import (
+	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/netip"
 	"slices"
@@ -355,5 +357,20 @@ func TestOnlyAThirdPartyPlatformAnswersForABlockWithItsList(t *testing.T) {
 		if got := n.ask(t, id).Orders[0].Effects[0].State; got != want {
 			t.Errorf("third party %t: the block is %s, want %s", isPlatform, got, want)
 		}
+	}
+}
+
+func TestAPreviewStopsWaitingForAnOpenAdmissionWhenItsCallerLeaves(t *testing.T) {
+	n, _ := newBlockingSite(t, "n1")
+	open, err := n.BeginAdmission(t.Context())
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer open.Close()
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	_, err = n.Give(ctx, blockstate.Person{}, OrderRequest{Target: "91.200.13.2", Duration: time.Hour, DryRun: true})
+	if !errors.Is(err, context.Canceled) {
+		t.Errorf("got %v, want that the call was cancelled", err)
 	}
 }

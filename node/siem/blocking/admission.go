@@ -1,6 +1,7 @@
 package blocking
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -54,9 +55,12 @@ type fit struct {
 	isFull  bool // none of the targets has room
 }
 
-// BeginAdmission returns an Admission, which the caller closes when its orders are stored.
-func (s *Service) BeginAdmission() (*Admission, error) {
-	s.admissionMu.Lock()
+// BeginAdmission returns an Admission, which the caller closes when its orders are stored. It waits for an open one,
+// which lasts long while the site cannot commit.
+func (s *Service) BeginAdmission(ctx context.Context) (*Admission, error) {
+	if err := s.admissionMu.Lock(ctx); err != nil {
+		return nil, err
+	}
 	account, err := s.ReadAccount()
 	if err != nil {
 		s.admissionMu.Unlock()

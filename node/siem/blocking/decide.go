@@ -161,7 +161,7 @@ func (s *Service) Give(ctx context.Context, by blockstate.Person, r OrderRequest
 	if err := s.directToHost(&r); err != nil {
 		return OrderResult{}, err
 	}
-	admission, err := s.BeginAdmission()
+	admission, err := s.BeginAdmission(ctx)
 	if err != nil {
 		return OrderResult{}, err
 	}

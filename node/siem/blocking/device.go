@@ -43,7 +43,7 @@ func (s *Service) DeviceList() (list DeviceList, ok bool) {
 
 // GiveToDevices stores orders that name their devices, or none if the site has no room for one of them.
 func (s *Service) GiveToDevices(ctx context.Context, list []orders.Order) error {
-	admission, err := s.BeginAdmission()
+	admission, err := s.BeginAdmission(ctx)
 	if err != nil {
 		return err
 	}

@@ -15,6 +15,7 @@ import (
 	"fengsui/federation/task"
 	"fengsui/federation/topology"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ctxsync"
 	"fengsui/node/api"
 	"fengsui/node/infra/background"
 	"fengsui/node/siem/blocking/blockstate"
@@ -120,8 +121,8 @@ type Service struct {
 	recentProtection atomic.Pointer[recentProtection]
 	inheritedLists   atomic.Pointer[map[policy.Key]orders.InheritedList] // of the last Build
 
-	admissionMu sync.Mutex  // held by an open Admission
-	counts      orderCounts // guarded by admissionMu
+	admissionMu ctxsync.Mutex // held by an open Admission
+	counts      orderCounts   // guarded by admissionMu
 
 	wantedMu sync.Mutex
 	wanted   wantedBlocks

@@ -122,7 +122,7 @@ func (svc *Service) Decide(ctx context.Context, by Person, decision Decision) (O
 	var admission Admission
 	if decision.CreatesOrder() && svc.cfg.BeginAdmission != nil {
 		var err error
-		admission, err = svc.cfg.BeginAdmission()
+		admission, err = svc.cfg.BeginAdmission(ctx)
 		if err != nil {
 			return Outcome{}, err
 		}

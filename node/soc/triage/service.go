@@ -61,7 +61,7 @@ type Config struct {
 	// HasIsolationFailed reports whether the isolation of an address has failed at a node, agent or device. It may be nil.
 	HasIsolationFailed func(at identity.Site, address string) bool
 	// BeginAdmission starts checking the orders of one decision. If it is nil, all orders fit.
-	BeginAdmission func() (Admission, error)
+	BeginAdmission func(context.Context) (Admission, error)
 	// RecordOrders is [orders.Store.Record]. It may be nil.
 	RecordOrders func(context.Context, []orders.Order) error
 	// People lists the users at this site to whom a group may be handed.

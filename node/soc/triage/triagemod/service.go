@@ -96,7 +96,7 @@ func (m *Module) openTriage() error {
 		WaitApplied:        m.WaitApplied, // waits until this node has applied all committed ledger entries
 		Blockable:          m.checkBlockable,
 		FindProtected:      m.findProtected,
-		BeginAdmission:     func() (triage.Admission, error) { return m.blocking.Service.BeginAdmission() },
+		BeginAdmission:     func(ctx context.Context) (triage.Admission, error) { return m.blocking.Service.BeginAdmission(ctx) },
 		RecordOrders:       m.blocking.Orders.Record,
 		Owner:              adapter.lookUpAsset,
 		IsRelay:            adapter.isRelay,
