@@ -15,7 +15,10 @@ import (
 // maxOmissions limits those of one site that have expired there, and that the record still names.
 const maxOmissions = 32
 
-func isSameOmission(a, b past.Omission) bool { return DescribeOmission(a) == DescribeOmission(b) }
+// isSameOmission compares the end of a gap exactly, although a reply rounds it. See coversAll for a kind of digest.
+func isSameOmission(a, b past.Omission) bool {
+	return DescribeOmission(a) == DescribeOmission(b) && (a.Digest != "" || a.Until.Equal(b.Until))
+}
 
 func overlaps(a, b past.Omission) bool {
 	return a.Store == b.Store && a.Digest == b.Digest && !a.From.After(b.Until) && !b.From.After(a.Until)

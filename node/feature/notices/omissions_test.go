@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"fengsui/node/api"
+	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
 
@@ -72,6 +73,20 @@ func TestAGapStaysInTheRecordWhenItsDayExpires(t *testing.T) {
 		s.runFor(3 * time.Minute)
 		s.checkCounties(number, "no_data 0 0, no_data 0 0, partial 0 0")
 	})
+}
+
+func TestAGapThatGrowsWithinAMinuteReplacesTheAnswer(t *testing.T) {
+	answerUntil := func(second int) *answer {
+		var gap past.Omission
+		gap.From, gap.Until = time.Unix(0, 0), time.Unix(int64(second), 0)
+		return &answer{Extent: inPart, Omissions: []past.Omission{gap}}
+	}
+	if !answerUntil(46).replaces(answerUntil(27)) {
+		t.Error("a gap until second 46 does not replace the one until second 27")
+	}
+	if answerUntil(27).replaces(answerUntil(27)) {
+		t.Error("the same gap replaces itself")
+	}
 }
 
 func TestAGapThatGrowsIsNamedInFull(t *testing.T) {
