@@ -19,6 +19,7 @@ func TestACountyOfTheLastReleaseIsSearchedForTheTracesOfAnIntrusion(t *testing.T
 	county.sendLogs(string(start))
 	city.shows("viewer.exe", "query", "viewer", "--in", "logs", "--scope", "440106", "--json")
 	phishing, _ := intrusiontest.County(1).PhishPC(7).Write(time.Now(), "" /* without */)
+	city.run("relay", "set", "127.0.0.1", "--kind", "log_relay")
 	city.sendLogs(string(phishing))
 	city.awaitVerdict("c1-pc07", "compromised open")
 	city.until(func() string {

@@ -33,6 +33,7 @@ const (
 	ConfirmLifts
 	EndRows
 	OrderAgents
+	DoubtSenders
 )
 
 // table gives each ability its first level. The level 7 is that of release 0.7.0.
@@ -48,6 +49,7 @@ var table = [...]struct {
 	ConfirmLifts:       {8, "confirm_lifts", "确认封禁的到期时间和解除", "confirm the ends and the lifts of blocks"},
 	EndRows:            {8, "end_rows", "按各行的解封时间解除名单中的封禁", "end each row of a block list at its own time"},
 	OrderAgents:        {8, "order_agents", "按指令隔离装有代理的主机", "tell agents of orders"},
+	DoubtSenders:       {8, "doubt_senders", "对未核实发送方的日志最多判为高可疑", "doubt the logs of unverified senders"},
 }
 
 // Name returns the ability's name in the API.

@@ -22,6 +22,11 @@ func (t *Tree) findLevelAbove(site identity.Site) ability.Level {
 	return ability.Unknown
 }
 
+// IsLackedHereOrAbove reports whether a node of this site, or a site above it, is known to lack an ability.
+func (t *Tree) IsLackedHereOrAbove(a ability.Ability) bool {
+	return slices.ContainsFunc(t.listLevelsForChildren(), func(l *wire.SiteLevel) bool { return ability.FromWire(l.Level).Lacks(a) })
+}
+
 // listLevelsAbove returns the sites above, nearest first. The list ends with the topmost site, or with one whose level
 // is unknown.
 func (t *Tree) listLevelsAbove() []*wire.SiteLevel {

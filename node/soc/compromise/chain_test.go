@@ -116,7 +116,7 @@ func TestChainFallsWithAFalseStep(t *testing.T) {
 func TestChainFromAnUnverifiedSenderSaysSoAndCanBeRetracted(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
 		s.raiseChain(func(_ int, g *triage.Group) { g.Sender = "10.0.0.66" })
-		if h := s.story("pc1").Host; h.Certainty != Compromised || !h.Unverified {
+		if h := s.story("pc1").Host; h.Certainty != HighlySuspect || !h.Unverified {
 			t.Errorf("the host is %+v", h)
 		}
 		advance(time.Second)

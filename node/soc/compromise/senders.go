@@ -47,6 +47,9 @@ type contribution struct {
 	Last     time.Time         `json:"last"`
 	// Received is when the site committed the newest alert. Unlike Last, a sender cannot choose it.
 	Received time.Time `json:"received,omitzero"`
+	// IsDoubted keeps the contribution from making a host compromised while its sender is unverified. It is stored, so
+	// that an upgrade changes no verdict. It is not set below release 0.7.0, so that all tiers give the same one.
+	IsDoubted bool `json:"doubted,omitempty"`
 }
 
 // contributionOf returns what a group's sender adds to the finding f about p.
@@ -64,6 +67,8 @@ func (svc *Service) contributionOf(g *triage.Group, p party, f *finding) contrib
 		c.Trust = trustHost
 	case g.SenderTrust == alert.TrustRelay, g.SenderTrust == alert.TrustFetched:
 		c.Trust = g.SenderTrust
+	default:
+		c.IsDoubted = svc.cfg.HasOldJudges == nil || !svc.cfg.HasOldJudges()
 	}
 	return c
 }
@@ -126,6 +131,9 @@ func mergeSenders(stored, added *finding) []contribution {
 	if !c.Received.Before(list[i].Received) {
 		list[i].Trust = c.Trust
 		list[i].Received = c.Received
+	}
+	if c.Strength.Exceeds(list[i].Strength) {
+		list[i].IsDoubted = c.IsDoubted
 	}
 	list[i].Strength = list[i].Strength.Stronger(c.Strength)
 	list[i].Last = timeutil.Later(list[i].Last, c.Last)
@@ -200,8 +208,18 @@ func (h *host) addresses() (list []string) {
 	return list
 }
 
-// restsOnUnverified reports whether a host would not have the certainty of its verdict without unverified senders.
-func (ix *index) restsOnUnverified(h *host, v *verdict) bool {
+// weighSenders marks a verdict that rests on unverified senders. Anybody can have forged their logs, so those make a
+// host at most highly suspect.
+func (ix *index) weighSenders(h *host, v *verdict) {
+	v.unverified = ix.restsOnUnverified(h, v, func(*contribution) bool { return true })
+	if v.unverified && v.certainty == Compromised && ix.restsOnUnverified(h, v, func(c *contribution) bool { return c.IsDoubted }) {
+		v.certainty = HighlySuspect
+	}
+}
+
+// restsOnUnverified reports whether a host would not have the certainty of its verdict without the contributions of
+// unverified senders that isMeant accepts.
+func (ix *index) restsOnUnverified(h *host, v *verdict, isMeant func(*contribution) bool) bool {
 	if v.confirmed || !slices.ContainsFunc(v.grounds, func(g ground) bool { return len(g.Senders) > 0 }) {
 		return false
 	}
@@ -209,7 +227,7 @@ func (ix *index) restsOnUnverified(h *host, v *verdict) bool {
 	var verified, unverified []ground
 	for _, whole := range v.grounds {
 		g := whole
-		g.finding = g.restrict(func(c *contribution) bool { return c.trustFor(addresses) != trustUnverified })
+		g.finding = g.restrict(func(c *contribution) bool { return c.trustFor(addresses) != trustUnverified || !isMeant(c) })
 		if g.finding == nil || g.Strength == evidence.None && !g.fromCompromised {
 			unverified = append(unverified, whole)
 			continue

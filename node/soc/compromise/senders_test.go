@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -129,8 +130,8 @@ func TestSuspicionsLeaveRoomInSendersLimit(t *testing.T) {
 			alerts = append(alerts, sentBy(forger, "", tunnel(fmt.Sprint("10.0.1.", i))))
 		}
 		s.raise(append(alerts, shellOn(server, forger))...)
-		if got := s.story(server).Host.Certainty; got != Compromised {
-			t.Errorf("got %s, want compromised", got)
+		if got := s.story(server).Host.Certainty; got != HighlySuspect {
+			t.Errorf("got %s, want highly suspect, which is the most for an unverified sender", got)
 		}
 	})
 }
@@ -150,15 +151,15 @@ func TestRetractionTakesBackOnlyItsSender(t *testing.T) {
 		if want := (RetractionResult{Sender: forger, Hosts: 1, Open: 3, Settled: 2, Unsettled: 2}); got != want {
 			t.Errorf("got %+v, want %+v", got, want)
 		}
-		s.expectHosts("confirmed compromised open", "shared compromised open", server+" suspect open",
-			"earlier compromised false", "alone compromised false")
+		s.expectHosts("confirmed compromised open", "shared highly_suspect open", server+" suspect open",
+			"earlier highly_suspect false", "alone highly_suspect false")
 		if senders := s.story("alone").Host.Senders; !senders[0].Retracted {
 			t.Errorf("got %+v, want a retracted sender", senders)
 		}
 
 		s.retract(forger, true)
-		s.expectHosts("confirmed compromised open", server+" compromised open", "shared compromised open",
-			"alone compromised open", "earlier compromised false")
+		s.expectHosts("confirmed compromised open", server+" highly_suspect open", "shared highly_suspect open",
+			"alone highly_suspect open", "earlier highly_suspect false")
 	})
 }
 
@@ -170,7 +171,7 @@ func TestEvidenceAfterRetractionCounts(t *testing.T) {
 		s.raise(shellOn(server, server)) // it joins the group that was marked as false
 		s.decide(Reopen, "pc1")
 		s.raise(shellOn("pc2", forger))
-		s.expectHosts("pc2 compromised open", server+" compromised open", "pc1 compromised open")
+		s.expectHosts(server+" compromised open", "pc2 highly_suspect open", "pc1 highly_suspect open")
 	})
 }
 
@@ -217,7 +218,7 @@ func TestBadRetractionIsRefused(t *testing.T) {
 				t.Errorf("%+v: got %v, want %v", r, err, want)
 			}
 		}
-		s.expectHosts(server + " compromised open")
+		s.expectHosts(server + " highly_suspect open")
 	})
 }
 
@@ -233,5 +234,18 @@ func TestRetractedFloodHidesNoTrueAlert(t *testing.T) {
 		if got := s.story("a1").Host.State; got != FalsePositive {
 			t.Errorf("a late repeat of a retracted alert: got %s, want false", got)
 		}
+	})
+}
+
+func TestAnUpgradeKeepsTheVerdictOfAnUnverifiedSender(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		var hasOldJudges atomic.Bool
+		hasOldJudges.Store(true)
+		s.cfg.HasOldJudges = hasOldJudges.Load
+		s.raise(shellOn("earlier", forger))
+		hasOldJudges.Store(false)
+		advance(time.Hour)
+		s.raise(shellOn("earlier", forger), shellOn("later", forger))
+		s.expectHosts("earlier compromised open", "later highly_suspect open")
 	})
 }

@@ -154,7 +154,7 @@ func (ix *index) evaluate(h *host, now time.Time) verdict {
 	}
 	slices.SortFunc(v.grounds, compareGrounds)
 	v.certainty = certaintyOf(v.grounds, v.confirmed)
-	v.unverified = ix.restsOnUnverified(h, &v)
+	ix.weighSenders(h, &v)
 	ix.setTimes(&v)
 	return v
 }

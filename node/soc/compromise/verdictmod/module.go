@@ -12,6 +12,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/capture/place"
 	"fengsui/gmcrypto/identity"
+	"fengsui/internal/ability"
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/lifecycle"
 	"fengsui/node/module"
@@ -100,6 +101,7 @@ func (m *Module) open(h *module.Host) error {
 	}
 	svc, err := compromise.New(compromise.Config{
 		Mask:         m.masking.MaskText,
+		HasOldJudges: func() bool { return m.tree.IsLackedHereOrAbove(ability.DoubtSenders) },
 		Site:         m.Site,
 		Tree:         &m.Lineage, // the current hierarchy of sites
 		Clock:        m.Clock,
