@@ -10,6 +10,8 @@ const (
 	LabelHostSide = "fengsui_host_side"
 	// LabelVLAN holds the innermost VLAN of the traffic.
 	LabelVLAN = "fengsui_vlan"
+	// LabelNoHandshake marks an alert in a TCP session whose handshake was not seen whole. Its source may be forged.
+	LabelNoHandshake = "fengsui_no_handshake"
 	// LabelAccount holds the account that acted or was used, as DOMAIN\name or HOST\name.
 	LabelAccount = "fengsui_account"
 	// LabelMail names the part of a mail in which an indicator was found, such as "link". Such an alert shows that the

@@ -5,6 +5,7 @@ import (
 	"net/netip"
 	"slices"
 
+	"fengsui/analyze/hostmap"
 	"fengsui/internal/netrange"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/plan"
@@ -17,6 +18,7 @@ import (
 var (
 	secondApprover = cases.Word{ZH: "另一名工作人员（双人复核）", EN: "another staff member (two-person approval)"}
 	logConfirmer   = cases.Word{ZH: "工作人员（告警来自日志）", EN: "a staff member (the alert came from logs)"}
+	tcpConfirmer   = cases.Word{ZH: "工作人员（会话缺少握手）", EN: "a staff member (the session had no handshake)"}
 	relayConfirmer = cases.Word{ZH: "工作人员（目标是中转设备）", EN: "a staff member (the target is a relay)"}
 	nameConfirmer  = cases.Word{ZH: "工作人员（地址由主机名推断）", EN: "a staff member (the address was inferred from a name)"}
 )
@@ -74,10 +76,10 @@ func (s *Service) requireSecondApprover(o *Order) error {
 // created them. Their cause c is either an alert that matched that rule, or a completed step of an incident's
 // procedure. A step is completed by a person, so its orders get the same restrictions as manual orders.
 func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, c cause, orders []*Order) error {
-	unconfirmed := f.needsConfirmation(ctx, trigger, c)
+	confirmer, unconfirmed := f.findConfirmer(ctx, trigger, c)
 	for _, o := range orders {
 		if unconfirmed {
-			o.requireApproval(logConfirmer)
+			o.requireApproval(confirmer)
 		}
 		// Acting on a relay (a proxy, load balancer or DNS forwarder) cuts off every host behind it. BehindRelay holds
 		// the address of a relay that the site has declared. An undeclared peer that claims to forward for another
@@ -102,32 +104,46 @@ func (f *planFollower) applyRestrictions(ctx context.Context, trigger plan.Act, 
 	return nil
 }
 
-// needsConfirmation reports whether a person must confirm an alert before the rule acts on it. Alerts from logs are not
-// trusted, because anyone who can send a log line can put any address in it.
-//
-// By default, such an alert needs confirmation if its sender is unverified, or the address to act on is inside the site's
-// own networks. The rule's Logs setting can require confirmation always (ConfirmLogs) or never (TrustLogs). A rule with
-// approvers of its own needs no confirmation. Neither does a procedure step, for which c.group, the alert group, is nil.
-func (f *planFollower) needsConfirmation(ctx context.Context, rule plan.Act, c cause) bool {
-	if c.group == nil || len(rule.Approve) > 0 || rule.Logs == plan.TrustLogs {
+// findConfirmer returns who must confirm an alert that may be forged, before the rule acts on it. A rule with approvers
+// of its own needs nobody. Neither does a procedure step, for which c.group, the alert group, is nil.
+func (f *planFollower) findConfirmer(ctx context.Context, rule plan.Act, c cause) (_ cases.Word, isNeeded bool) {
+	switch {
+	case c.group == nil || len(rule.Approve) > 0:
+		return cases.Word{}, false
+	case f.doubtsLogs(ctx, rule, c):
+		return logConfirmer, true
+	}
+	return tcpConfirmer, f.cfg.LacksHandshake(ctx, c.group)
+}
+
+// doubtsLogs reports whether an alert from logs needs confirmation, because anyone who can send a log line can put any
+// address in it. By default it does if its sender is unverified, or the address to act on is inside the site's own
+// networks. The rule's Logs setting can require confirmation always (ConfirmLogs) or never (TrustLogs).
+func (f *planFollower) doubtsLogs(ctx context.Context, rule plan.Act, c cause) bool {
+	if rule.Logs == plan.TrustLogs {
 		return false
 	}
 	isInside := f.cfg.Inside(netrange.ParseUnmapped(c.Target).Addr())
 	return (rule.Logs == plan.ConfirmLogs || isInside || hasUnverifiedSender(c.group)) && f.cfg.FromLogs(ctx, c.group)
 }
 
-// hasUnverifiedSender reports whether the logs of a group came from an address that is neither the attacked host nor a
-// declared relay. A sender with a name has proved it.
+// hasUnverifiedSender reports whether the logs of a group came from a sender that is neither their host, nor the attacked
+// one, nor a declared relay. A sender with a name has proved it.
 func hasUnverifiedSender(g *triage.Group) bool {
-	_, err := netip.ParseAddr(g.Sender)
-	return err == nil && g.SenderTrust == "" && g.Sender != g.Victim && g.Sender != g.HostAddress
+	if g.Sender == "" || g.SenderTrust != "" {
+		return false
+	}
+	if _, err := netip.ParseAddr(g.Sender); err != nil {
+		return g.Host != "" && hostmap.HostName(g.Sender) != hostmap.HostName(g.Host)
+	}
+	return g.Sender != g.Victim && g.Sender != g.HostAddress
 }
 
-// isUnconfirmed reports whether an order still waits for a person to confirm its alert from logs or its inferred
-// address, and has not been lifted (cancelled).
+// isUnconfirmed reports whether an order still waits for a person to confirm its alert or its inferred address, and has
+// not been lifted (cancelled).
 func (o *Order) isUnconfirmed() bool {
 	next := o.nextApproval()
-	return next != nil && (next.Role == logConfirmer || next.Role == nameConfirmer) && o.Lifted == nil
+	return next != nil && slices.Contains([]cases.Word{logConfirmer, tcpConfirmer, nameConfirmer}, next.Role) && o.Lifted == nil
 }
 
 // hasCoveringOrder reports whether one of the existing orders makes a new order for the cause unnecessary.
@@ -139,14 +155,19 @@ func (f *planFollower) hasCoveringOrder(ctx context.Context, rule plan.Act, c ca
 		return true
 	}
 	// Only unconfirmed orders can still cover the cause. They suffice only if a new order would need confirmation too.
-	return slices.ContainsFunc(existing, c.isCoveredBy) && (c.isTargetInferred || f.needsConfirmation(ctx, rule, c))
+	if !slices.ContainsFunc(existing, c.isCoveredBy) {
+		return false
+	}
+	_, needsConfirmation := f.findConfirmer(ctx, rule, c)
+	return c.isTargetInferred || needsConfirmation
 }
 
 // countExtraApprovals adds to the counter s.HeldOrders the new orders that wait for one of the built-in roles.
 func (s *Service) countExtraApprovals(orders []*Order) {
+	builtIn := []cases.Word{logConfirmer, tcpConfirmer, relayConfirmer, nameConfirmer, secondApprover}
 	for _, o := range orders {
 		next := o.nextApproval()
-		if next != nil && slices.Contains([]cases.Word{logConfirmer, relayConfirmer, nameConfirmer, secondApprover}, next.Role) {
+		if next != nil && slices.Contains(builtIn, next.Role) {
 			s.HeldOrders.Add(1)
 		}
 	}

@@ -39,13 +39,21 @@ func TestABlockOnTheWordOfAnUnverifiedSenderWaits(t *testing.T) {
 	for _, c := range []struct {
 		sender, trust string
 		waits         bool
-	}{{"10.9.9.9", "", true}, {"10.9.9.9", alert.TrustRelay, false}, {server, "", false}, {"web1.corp", "", false}} {
+	}{
+		{"10.9.9.9", "", true},
+		{"10.9.9.9", alert.TrustRelay, false},
+		{server, "", false},
+		{"web1.corp", "", false},
+		{"pc7.corp", "", true},
+		{"collector.corp", alert.TrustRelay, false},
+	} {
 		withFirewall(t, func(t *testing.T, s *site) {
 			s.withRules(plan.Act{ID: "r", Alert: &plan.AlertSelector{Level: 2}, Do: plan.Block, Whom: plan.Attacker, For: time.Hour, Most: 30})
 			s.alert("sigma", 1, attacker, server)
 			unlock := s.locked()
 			g := &s.groups[0]
 			g.Sender, g.SenderTrust, g.Attacker, g.Victim = c.sender, c.trust, attacker, server
+			g.Host = "web1"
 			unlock()
 			if c.waits {
 				s.after(2*time.Second, "")
@@ -54,6 +62,20 @@ func TestABlockOnTheWordOfAnUnverifiedSenderWaits(t *testing.T) {
 			s.after(2*time.Second, blocked)
 		})
 	}
+}
+
+func TestABlockForASessionWithoutAHandshakeWaits(t *testing.T) {
+	withFirewall(t, func(t *testing.T, s *site) {
+		s.withRules(plan.Act{ID: "r", Alert: &plan.AlertSelector{Level: 2}, Do: plan.Block, Whom: plan.Attacker, For: time.Hour, Most: 30})
+		s.alert("midstream", 1, attacker, server)
+		s.after(2*time.Second, "")
+		if got := s.reaches("", Waiting).Approvals[0].Role; got != tcpConfirmer {
+			t.Errorf("the order waits for %v, want %v", got, tcpConfirmer)
+		}
+		// A forged packet must not shield its address from a real alert.
+		s.alert("signature", 1, attacker, server)
+		s.after(2*time.Second, blocked)
+	})
 }
 
 func TestAnAlertFromLogsWaitsForConfirmation(t *testing.T) {

@@ -92,7 +92,9 @@ type Config struct {
 	// FromLogs reports whether the group's newest alert may come from a log line. An order for such an alert waits
 	// until a staff member confirms it.
 	FromLogs func(context.Context, *triage.Group) bool
-	Resolve  func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
+	// LacksHandshake reports whether the group's newest alert has [alert.LabelNoHandshake]. Its order waits too.
+	LacksHandshake func(context.Context, *triage.Group) bool
+	Resolve        func(ctx context.Context, host string) ([]netip.Addr, error) // resolves a device's host name
 
 	Audit  func(ctx context.Context, object, what string)
 	Raise  func(*alert.Alert)

@@ -154,6 +154,7 @@ func newSite(t testing.TB) *site {
 		UnitAt:          func(address string) string { return map[string]string{server: "档案馆"}[address] },
 		NeedsTwoPersons: func() bool { return false },
 		FromLogs:        func(context.Context, *triage.Group) bool { return false },
+		LacksHandshake:  func(_ context.Context, g *triage.Group) bool { return g.Detector == "midstream" },
 		Resolve:         func(context.Context, string) ([]netip.Addr, error) { return nil, errors.New("no such host") },
 		Audit:           func(_ context.Context, _, what string) { tell("audit " + what) },
 		Raise:           func(a *alert.Alert) { tell("alarm " + a.Rule) },

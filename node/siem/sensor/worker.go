@@ -265,7 +265,8 @@ func (an *annotator) FlowEnd(f *flow.Flow) {
 func (an *annotator) onAlert(a *alert.Alert) {
 	a.ID = an.newID()
 	vlan, vni := an.tags()
-	if an.zones.Empty() && an.recorder == nil && vlan == 0 {
+	lacksHandshake := an.lacksHandshake(a)
+	if an.zones.Empty() && an.recorder == nil && vlan == 0 && !lacksHandshake {
 		an.forwardOrHold(raisedAlert{Alert: a})
 		return
 	}
@@ -276,6 +277,9 @@ func (an *annotator) onAlert(a *alert.Alert) {
 	}
 	if vlan != 0 {
 		metadata[alert.LabelVLAN] = []string{strconv.Itoa(int(vlan))}
+	}
+	if lacksHandshake {
+		metadata[alert.LabelNoHandshake] = []string{"true"}
 	}
 	if !an.zones.Empty() {
 		an.zones.Path(a.Src.Addr(), a.Dst.Addr(), vlan, vni).Label(metadata)
@@ -291,6 +295,13 @@ func (an *annotator) onAlert(a *alert.Alert) {
 		pending.flowID = an.flow.ID
 	}
 	an.forwardOrHold(raisedAlert{a, pending})
+}
+
+// lacksHandshake reports whether an alert is about the current flow, and a forger could have sent that without
+// getting any answer.
+func (an *annotator) lacksHandshake(a *alert.Alert) bool {
+	f := an.flow
+	return f != nil && f.ID == a.FlowID && f.TCP != nil && (f.TCP.Midstream || f.TCP.Async)
 }
 
 // tags returns the innermost VLAN and the VNI of the flow or packet under inspection.

@@ -112,6 +112,7 @@ func (m *Module) open(h *module.Host) error {
 		},
 		NeedsTwoPersons: func() bool { return m.Users.Rules().NeedsApproval(user.ApprovePolicies) },
 		FromLogs:        m.fromLogs,
+		LacksHandshake:  m.lacksHandshake,
 		Standing:        m.blocks.Orders,
 		Give:            m.blocks.Service.GiveToDevices,
 		DeviceList:      m.blocks.Service.DeviceList,
@@ -154,6 +155,12 @@ func (m *Module) fromLogs(ctx context.Context, g *triage.Group) bool {
 	}
 	newest, err := m.records.Reader.ByNumber(ctx, g.Newest)
 	return err != nil || newest == nil || newest.FlowID == 0
+}
+
+// lacksHandshake also doubts an alert that cannot be read.
+func (m *Module) lacksHandshake(ctx context.Context, g *triage.Group) bool {
+	newest, err := m.records.Reader.ByNumber(ctx, g.Newest)
+	return err != nil || newest != nil && len(newest.Metadata[alert.LabelNoHandshake]) > 0
 }
 
 func (m *Module) routes(r *api.Router) {
