@@ -3,6 +3,7 @@ package collectormod
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"fmt"
 	"maps"
 	"slices"
@@ -89,6 +90,7 @@ They hold at once on every node of the site, unless its configuration file or a 
 `+
 				"`fengsui help config`"+
 				`. Commas separate the items of a list; relative file names are relative to the data directory.
+An http input gets a token, and snmptrap a community, unless you give their file. tokens_file= or secrets_file= accepts everybody.
 
     fengsui input add syslog name=devices listen=0.0.0.0:514
     fengsui input add file name=nginx 'paths=/var/log/nginx/*.log'`, 1, -1, inputs.add),
@@ -236,8 +238,10 @@ func (k collectionKind) put(
 	}
 	request := api.CollectRequest{Settings: values}
 	var saved api.CollectorItem
+	var secret string
 	var err error
 	if name == "" {
+		secret, request.Files = makeSenderSecret(f.Args)
 		saved, err = k.endpoints.Add.Call(ctx, c, api.BodyOf(request))
 	} else {
 		saved, err = k.endpoints.Change.Call(ctx, c, changeInput{Name: name, Body: request})
@@ -245,7 +249,26 @@ func (k collectionKind) put(
 	if err != nil {
 		return err
 	}
+	if secret != "" {
+		f.Notef("senders must give this token or community, which is shown only now: %s\n", secret)
+	}
 	return k.printItems(f, saved)
+}
+
+// makeSenderSecret returns a new secret and its file for an input whose senders can give one. args are those of
+// `input add`. It returns nothing if they say who may send, even by an empty value.
+func makeSenderSecret(args []string) (secret string, files map[string]string) {
+	hasKey := func(key string) bool {
+		return slices.ContainsFunc(args[1:], func(arg string) bool { return strings.HasPrefix(arg, key+"=") })
+	}
+	secret = rand.Text()
+	switch {
+	case args[0] == "http" && !hasKey("tokens_file") && !hasKey("clients"):
+		return secret, map[string]string{"tokens_file": secret + "\n"}
+	case args[0] == "snmptrap" && !hasKey("secrets_file"):
+		return secret, map[string]string{"secrets_file": "community " + secret + "\n"}
+	}
+	return "", nil
 }
 
 func (k collectionKind) remove(ctx context.Context, f *command.Flags, c *api.Client) error {
