@@ -6,7 +6,7 @@
 // Wait. Catch, at a service's entry point, converts the panic to an error, and its caller decides whether to restart
 // the service.
 //
-// Sleep and Backoff provide cancellable delays for retry loops.
+// Sleep and Backoff provide cancellable delays for retry loops, and Tick for recurring work.
 //
 // The package restarts nothing and logs nothing. Both are left to the caller.
 package task
