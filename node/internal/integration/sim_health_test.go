@@ -371,3 +371,35 @@ func TestAFollowerShowsNoOldReportWhileItsLeaderCannotCommit(t *testing.T) {
 		}
 	})
 }
+
+func TestASiteWhoseLeadersNeverCommitShowsNoOldReport(t *testing.T) {
+	bubble(t, func(s *sim) {
+		first, _ := s.root("440000")
+		second, third := first.peer("n2"), first.peer("n3")
+		county := first.child("440100").child("440106")
+		second.shows("440106", "online", api.TopologySite.IsReachable)
+		third.off()
+		setCut := func(isCut bool) { s.net.SetCut(first.cfg.Listen, second.cfg.Listen, isCut) }
+		setCut(true)
+		s.pass(time.Minute)
+		county.off()
+		s.pass(time.Minute)
+		for _, n := range []*simNode{first, second} {
+			n.hardware.inject(hardwareFault{writeDelay: 200 * time.Millisecond})
+		}
+		// The line lasts for an election, but not for the new leader's first entry.
+		setCut(false)
+		s.until("a leader", func() error {
+			return sameText(fmt.Sprint(first.node.Cluster.IsLeader() || second.node.Cluster.IsLeader()), "true", nil)
+		})
+		setCut(true)
+		for range 30 {
+			s.pass(100 * time.Millisecond)
+			for _, n := range []*simNode{first, second} {
+				if site := sure(n.node.tree.View()).Find("440106"); site.IsReachable() {
+					s.t.Fatalf("%s shows the stopped county as %s", n.cfg.Node, site.Link)
+				}
+			}
+		}
+	})
+}

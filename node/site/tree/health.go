@@ -33,6 +33,9 @@ const (
 	// result only for display.
 	followerHealthInterval   = 10 * time.Second
 	leaderlessReportInterval = 10 * time.Second
+	// A node asks its leader every confirmInterval whether its ledger is current, and doubts it after maxUnconfirmed.
+	confirmInterval = 10 * time.Second
+	maxUnconfirmed  = time.Minute
 )
 
 // healthSample is an encoded health report with its time.
@@ -46,6 +49,8 @@ type healthSample struct {
 type healthReports struct {
 	node, site atomic.Pointer[healthSample]
 	backlog    sitehealth.BacklogWatch
+	// confirmedAt is nil until this node has first had all that its site has committed.
+	confirmedAt atomic.Pointer[time.Time]
 }
 
 // ifFresh returns the sample, or the zero value if it is stale, so that a hung node does not look healthy.
@@ -66,10 +71,30 @@ func sampleOf(h *wire.SiteHealth) *healthSample {
 	return sample
 }
 
+// confirmLedger notes that this node's ledger is current. No health check sees a site that elects one leader after
+// another, none of which lasts until its first commit.
+func (t *Tree) confirmLedger(ctx context.Context) (time.Duration, error) {
+	ctx, cancel := context.WithTimeout(ctx, confirmInterval)
+	defer cancel()
+	began := time.Now()
+	if len(t.Cluster.Servers()) > 1 {
+		if err := t.Cluster.Catchup(ctx); err != nil {
+			return 0, err
+		}
+	}
+	t.health.confirmedAt.Store(&began)
+	return task.UntilTick(confirmInterval), nil
+}
+
+func (t *Tree) isLedgerUnconfirmed() bool {
+	at := t.health.confirmedAt.Load()
+	return (at == nil || time.Since(*at) > maxUnconfirmed) && len(t.Cluster.Servers()) > 1
+}
+
 // isLedgerStuck reports whether this node or its leader cannot commit. A follower's own checks pass while the leader's
 // disk is full.
 func (t *Tree) isLedgerStuck() bool {
-	if len(t.health.node.Load().ifFresh().stuckNodes) > 0 {
+	if len(t.health.node.Load().ifFresh().stuckNodes) > 0 || t.isLedgerUnconfirmed() {
 		return true
 	}
 	leader, hasLeader := t.Cluster.Leader()
@@ -114,7 +139,7 @@ func (t *Tree) watchHealth(ctx context.Context) error {
 		}
 		select {
 		case <-ctx.Done():
-		case <-time.After(pause):
+		case <-time.After(task.UntilTick(pause)):
 		case <-diskChanged:
 		case <-leaderChanged:
 			gatheredAt = time.Time{} // the cause may be another node's disk

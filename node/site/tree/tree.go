@@ -241,6 +241,13 @@ func (t *Tree) loop(ctx context.Context) error {
 			Watch: []background.Watch{t.LastingLog.Watch, t.Register.Changed, t.Lineage.Changed},
 			Pause: revocationPause,
 		}),
+		"current": runJob(background.Job{
+			Name:      "confirm that the ledger is current",
+			Pass:      t.confirmLedger,
+			EveryNode: true,
+			NoAlarm:   true,
+			Retry:     task.Backoff{First: time.Second, Max: confirmInterval},
+		}),
 		"roll": runJob(background.Job{
 			Name:  "remove revoked nodes",
 			Pass:  background.Every(time.Minute, t.removeRevokedNodes),
