@@ -107,7 +107,7 @@ func IsScratch(name string) bool {
 func (in *Inventory) kindOf(name string) *Kind {
 	for i := range in.cfg.Kinds {
 		for _, pattern := range in.cfg.Kinds[i].Patterns {
-			if ok, _ := path.Match(pattern, name); ok { // the patterns are constants
+			if matchesPattern(pattern, name) {
 				return &in.cfg.Kinds[i]
 			}
 		}
@@ -115,14 +115,40 @@ func (in *Inventory) kindOf(name string) *Kind {
 	return nil
 }
 
+// matchesPattern compares the first bytes first, because every scan tries most patterns on every file.
+func matchesPattern(pattern, name string) bool {
+	if name != "" && pattern[0] != name[0] && !strings.ContainsRune(`*?[\`, rune(pattern[0])) {
+		return false
+	}
+	ok, _ := path.Match(pattern, name) // the patterns are constants
+	return ok
+}
+
+// listedFS reads each folder once, however many patterns name it.
+type listedFS struct {
+	fs.StatFS
+	folders map[string][]fs.DirEntry
+}
+
+// ReadDir implements fs.ReadDirFS. An unreadable folder is empty, as it is to fs.Glob.
+func (l listedFS) ReadDir(name string) ([]fs.DirEntry, error) {
+	entries, isListed := l.folders[name]
+	if !isListed {
+		entries, _ = fs.ReadDir(l.StatFS, name)
+		l.folders[name] = entries
+	}
+	return entries, nil
+}
+
 // listFiles lists the existing files of known Kinds. It reads only the folders that their patterns name.
 func (in *Inventory) listFiles(includeRarelyChecked bool) (names []string) {
+	dir := listedFS{StatFS: os.DirFS(in.cfg.Dir).(fs.StatFS), folders: map[string][]fs.DirEntry{}}
 	for _, k := range in.cfg.Kinds {
 		if k.CheckedRarely && !includeRarelyChecked {
 			continue
 		}
 		for _, pattern := range k.Patterns {
-			found, _ := fs.Glob(os.DirFS(in.cfg.Dir), pattern) // the patterns are constants
+			found, _ := fs.Glob(dir, pattern) // the patterns are constants
 			// Glob sorts by name, so this keeps the last files.
 			if k.MaxFiles > 0 {
 				found = found[max(len(found)-k.MaxFiles, 0):]
