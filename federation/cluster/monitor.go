@@ -9,6 +9,7 @@ import (
 
 	"fengsui/federation/durable"
 	"fengsui/federation/ledger"
+	"fengsui/federation/task"
 )
 
 // Levels of free disk space, which decide which proposals are accepted.
@@ -20,8 +21,8 @@ const (
 
 // monitorLoop announces changes of leadership, and periodically checks disk space and log size.
 func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
-	ticker := time.NewTicker(monitorInterval)
-	defer ticker.Stop()
+	timer := time.NewTimer(task.UntilTick(monitorInterval))
+	defer timer.Stop()
 	m := monitor{c: c}
 	m.check()
 	c.notifyLeaderChange() // covers changes from before the observer was registered
@@ -29,8 +30,9 @@ func (c *Cluster) monitorLoop(observed <-chan raft.Observation) {
 		select {
 		case <-observed:
 			c.notifyLeaderChange()
-		case <-ticker.C:
+		case <-timer.C:
 			m.check()
+			timer.Reset(task.UntilTick(monitorInterval))
 		case <-c.stopping:
 			m.waitForSnapshot()
 			return

@@ -144,7 +144,7 @@ func (w *Watchdog) Run(ctx context.Context) {
 	prober.Go(func() { w.runProbes(due) })
 	defer prober.Wait()
 	defer close(due)
-	for task.Sleep(ctx, sampleInterval) {
+	for task.Tick(ctx, sampleInterval) {
 		if w.simulator != nil {
 			w.simulator.BeforeSample()
 		}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/quic-go/quic-go"
 
+	"fengsui/federation/task"
 	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/identity"
 )
@@ -288,15 +289,8 @@ func (t *Transport) start(f func()) bool {
 // connection, with enough padding that a restarted peer answers with a QUIC stateless reset. Once a minute it calls
 // readmit, which checks that each peer is still trusted, and saves the known addresses (see Open).
 func (t *Transport) monitor(ctx context.Context) {
-	tick := time.NewTicker(monitorInterval)
-	defer tick.Stop()
 	lastTick, lastVerified := time.Now(), time.Now()
-	for {
-		select {
-		case <-ctx.Done():
-			return
-		case <-tick.C:
-		}
+	for task.Tick(ctx, monitorInterval) {
 		now := time.Now()
 		// If this process was paused or starved of CPU, silence says nothing about the peers.
 		paused := now.Sub(lastTick) > 4*monitorInterval

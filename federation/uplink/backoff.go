@@ -14,8 +14,10 @@ const (
 	dialStagger = 400 * time.Millisecond
 	// roundTimeout bounds a round after its last address has been tried.
 	roundTimeout = 3 * time.Second
-	// pollInterval is how often the established connection and Config.Parent are checked.
-	pollInterval = 200 * time.Millisecond
+	// pollInterval is how often the connection is checked, and Config.Parent while there is no usable one.
+	pollInterval = 250 * time.Millisecond
+	// parentCheckInterval is how often Config.Parent is checked otherwise.
+	parentCheckInterval = time.Second
 	// addrsMax is the maximum number of a parent's addresses that are dialled.
 	addrsMax = 16
 )

@@ -79,7 +79,7 @@ func (u *Uplink) Run(ctx context.Context) error {
 		parent := u.cfg.Parent()
 		if len(parent.Addrs) == 0 {
 			u.setDisconnected(nil)
-			if !task.Sleep(ctx, pollInterval) {
+			if !task.Tick(ctx, pollInterval) {
 				return nil
 			}
 			continue
@@ -244,9 +244,9 @@ const soleAddressGracePeriod = 2 * time.Second
 // monitor blocks until the connection is no longer usable: it has ended, gone silent or been reported as bad, or the
 // parent has changed.
 func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link.Target) {
-	ticker := time.NewTicker(pollInterval)
-	defer ticker.Stop()
-	lastUsable := time.Now()
+	timer := time.NewTimer(task.UntilTick(pollInterval))
+	defer timer.Stop()
+	lastUsable, lastParentCheck := time.Now(), time.Now()
 	for {
 		select {
 		case <-ctx.Done():
@@ -260,11 +260,18 @@ func (u *Uplink) monitor(ctx context.Context, conn *link.Connection, target link
 				u.mu.Unlock()
 				return
 			}
-		case <-ticker.C:
-			p := u.cfg.Parent()
-			if conn.Usable() {
+		case <-timer.C:
+			timer.Reset(task.UntilTick(pollInterval))
+			isUsable := conn.Usable()
+			if isUsable {
 				lastUsable = time.Now()
-			} else if len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod {
+			}
+			if isUsable && time.Since(lastParentCheck) < parentCheckInterval {
+				continue
+			}
+			lastParentCheck = time.Now()
+			p := u.cfg.Parent()
+			if !isUsable && (len(p.Addrs) > 1 || time.Since(lastUsable) >= soleAddressGracePeriod) {
 				// Leave an unusable connection at once if there is another address to try, and otherwise after the
 				// grace period.
 				u.mu.Lock()

@@ -14,6 +14,7 @@ import (
 
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/logfile"
+	"fengsui/federation/task"
 	"fengsui/internal/descriptors"
 )
 
@@ -187,7 +188,7 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 		if !more {
 			select {
 			case <-ctx.Done():
-			case <-time.After(rules.Every):
+			case <-time.After(task.UntilTick(rules.Every)):
 			}
 		}
 		if ctx.Err() != nil {

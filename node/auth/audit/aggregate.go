@@ -122,7 +122,7 @@ func (a *aggregator) flush(tracked *trackedAction) bool {
 
 // run flushes repeat counts periodically until ctx ends, and then flushes all that remain.
 func (a *aggregator) run(ctx context.Context) {
-	for task.Sleep(ctx, sweepInterval) {
+	for task.Tick(ctx, sweepInterval) {
 		a.sweep(aggregationWindow)
 	}
 	a.sweep(0)

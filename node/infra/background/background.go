@@ -43,9 +43,12 @@ type Pass func(context.Context) (next time.Duration, err error)
 // AtOnce is the result of a [Pass] that has more work to do.
 const AtOnce = time.Nanosecond
 
-// Every returns a Pass that asks to be repeated after interval.
+// Every returns a Pass that asks to be repeated after about interval, together with other recurring work.
 func Every(interval time.Duration, work func(context.Context) error) Pass {
-	return func(ctx context.Context) (time.Duration, error) { return interval, work(ctx) }
+	return func(ctx context.Context) (time.Duration, error) {
+		err := work(ctx)
+		return task.UntilTick(interval), err
+	}
 }
 
 // Watch returns a channel that is closed or sent on at the next change.

@@ -57,7 +57,7 @@ func releaseWhenQuiet(ctx context.Context, readUsage func() heapUsage, release f
 	releases := rate.NewLimiter(rate.Every(meanReleaseInterval), maxReleaseBurst)
 	previous := readUsage()
 	settled := previous.held // the least memory since the last release
-	for task.Sleep(ctx, quietInterval) {
+	for task.Tick(ctx, quietInterval) {
 		usage := readUsage()
 		isQuiet := usage.allocated-previous.allocated <= maxQuietBytes
 		previous = usage

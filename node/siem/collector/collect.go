@@ -172,17 +172,18 @@ const shutdownGracePeriod = 10 * time.Second
 
 // runHousekeeping flushes batches that are not filling up, and checks for senders that have gone silent.
 func (c *Collector) runHousekeeping(ctx context.Context) {
-	flushTicker := time.NewTicker(maxBatchAge)
+	flushTimer := time.NewTimer(task.UntilTick(maxBatchAge))
 	silenceTicker := time.NewTicker(silenceCheckInterval)
 	decayTicker := time.NewTicker(day)
-	defer flushTicker.Stop()
+	defer flushTimer.Stop()
 	defer silenceTicker.Stop()
 	defer decayTicker.Stop()
 	for {
 		select {
 		case <-ctx.Done():
 			return
-		case now := <-flushTicker.C:
+		case now := <-flushTimer.C:
+			flushTimer.Reset(task.UntilTick(maxBatchAge))
 			// Fragments are lines that wait to be joined into one record. Stop waiting after JoinWithin.
 			fragmentsErr := c.flushFragments(now.Add(-logread.JoinWithin))
 			batchesErr := flushWorkers(c.blockingWorkers, maxBatchAge)
@@ -206,7 +207,7 @@ func (c *Collector) runHousekeeping(ctx context.Context) {
 // flushDatagrams flushes the batches of senders that cannot wait, until ctx ends. It runs beside runHousekeeping, which
 // waits while the journal is full, because detection sees a line only when its batch is flushed.
 func (c *Collector) flushDatagrams(ctx context.Context) {
-	for task.Sleep(ctx, maxBatchAge) {
+	for task.Tick(ctx, maxBatchAge) {
 		_ = flushWorkers(c.droppingWorkers, maxBatchAge) // these workers count their losses, and return no error
 	}
 }

@@ -42,7 +42,7 @@ func (o *outage) cause() error {
 // Run keeps the blocks in the kernel until ctx ends.
 func (e *Enforcer) Run(ctx context.Context) error {
 	pause := checkInterval
-	for task.Sleep(ctx, pause) {
+	for task.Tick(ctx, pause) {
 		began := time.Now()
 		e.check()
 		pause = max(checkInterval, pauseFactor*time.Since(began))

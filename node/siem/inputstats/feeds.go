@@ -46,7 +46,7 @@ type history struct {
 // Run takes samples until ctx ends.
 func (w *Watch) Run(ctx context.Context) error {
 	w.sample()
-	for task.Sleep(ctx, sampleInterval) {
+	for task.Tick(ctx, sampleInterval) {
 		w.sample()
 	}
 	return nil

@@ -174,7 +174,7 @@ func (s *Service) addArrival(host string, a arrival) {
 // Run periodically stores the pending arrivals, until ctx ends.
 func (s *Service) Run(ctx context.Context) error {
 	for ctx.Err() == nil {
-		task.Sleep(ctx, flushInterval)
+		task.Tick(ctx, flushInterval)
 		if err := s.flush(); err != nil {
 			s.cfg.Logger.Warn("the kinds of log that hosts send could not be stored", "error", err)
 		}

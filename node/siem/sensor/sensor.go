@@ -183,7 +183,7 @@ func (s *Sensor) Run(ctx context.Context) error {
 			}
 		})
 	}
-	for task.Sleep(ctx, time.Second) {
+	for task.Tick(ctx, time.Second) {
 		s.watchHealth(time.Now())
 	}
 	return nil

@@ -192,7 +192,7 @@ func (m *Manager) Run(ctx context.Context) error {
 	keyAtStart := m.keyFingerprint()
 	pause := pollInterval
 	retry := task.Backoff{First: minRetryDelay, Max: maxRetryDelay}
-	for task.Sleep(ctx, pause) {
+	for task.Tick(ctx, pause) {
 		pause = pollInterval
 		plan := m.Plan()
 		due := plan.IsActive() && isDue(plan.Every, m.listBackupsAt(plan), keyAtStart, m.keyFingerprint(), time.Since(began))

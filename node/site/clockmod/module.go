@@ -75,7 +75,7 @@ func (m *Module) run(ctx context.Context) error {
 // An operator therefore has to confirm a jump on only one node. A node that was switched off for a long time, which
 // looks like a jump, also regains trust this way.
 func (m *Module) compareWithPeers(ctx context.Context) {
-	for task.Sleep(ctx, peerInterval) {
+	for task.Tick(ctx, peerInterval) {
 		if m.Clock.Trusted() {
 			continue
 		}

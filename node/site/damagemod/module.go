@@ -86,7 +86,7 @@ func (m *Module) ready() error {
 }
 
 func (m *Module) run(ctx context.Context) error {
-	for i := 0; task.Sleep(ctx, scanInterval); i++ {
+	for i := 0; task.Tick(ctx, scanInterval); i++ {
 		// Keep a copy of the other nodes' keys outside the ledger, so that those nodes can be admitted if its state is
 		// lost.
 		m.mesh.SaveNodeKeys(ctx)

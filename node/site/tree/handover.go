@@ -20,7 +20,7 @@ func (t *Tree) handOverWhileCutOff(ctx context.Context, connection *uplink.Uplin
 		status := connection.Status()
 		return !status.Connected && time.Since(status.Since) >= cutOffTimeout
 	}
-	for task.Sleep(ctx, cutOffTimeout/2) {
+	for task.Tick(ctx, cutOffTimeout/2) {
 		for _, node := range t.mesh.ListFitPeers() {
 			if !isCutOff() || !t.reachesParent(ctx, node) {
 				continue

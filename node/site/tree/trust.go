@@ -103,7 +103,7 @@ func (t *Tree) watchParentCertificate(ctx context.Context, up *uplink.Uplink) er
 				t.recordParent(ctx, nil)
 			}
 		}
-		if !task.Sleep(ctx, linkCheckInterval) {
+		if !task.Tick(ctx, linkCheckInterval) {
 			return nil
 		}
 	}

@@ -338,7 +338,7 @@ func (t *Tree) watchStuckLink(
 	ctx context.Context, connection *uplink.Uplink, uploader *upload.Client, lastUpload *lastStream,
 ) error {
 	baseline, baselineAt := uploader.Stats(), time.Now()
-	for task.Sleep(ctx, linkCheckInterval) {
+	for task.Tick(ctx, linkCheckInterval) {
 		current := uploader.Stats()
 		// The link is stuck only if uploads have failed and nothing has been delivered since the baseline. Any delivery
 		// starts a new baseline.
@@ -421,7 +421,7 @@ const gossipInterval = 2 * time.Second
 // abilities. On the leader it also holds the time at which the uplink went down. Only the leader holds the uplink, but
 // users may view its status at any node.
 func (t *Tree) gossipNodeState(ctx context.Context) error {
-	for task.Sleep(ctx, gossipInterval) {
+	for task.Tick(ctx, gossipInterval) {
 		disconnectedSince := ""
 		if t.Cluster.IsLeader() && len(t.mesh.Gossip.Members()) > 1 {
 			if p := t.ParentStatus(); p != nil && !p.DisconnectedSince.IsZero() {

@@ -59,7 +59,7 @@ func (s *Service) watchPeers(ctx context.Context) {
 				pollers.Go(func() { s.pollPeer(ctx, p) })
 			}
 		}
-		if !task.Sleep(ctx, time.Second/4) {
+		if !task.Tick(ctx, time.Second/4) {
 			return
 		}
 	}

@@ -111,7 +111,7 @@ func (p *process) watchDisk(ctx context.Context) {
 					"free", usage.free)
 			}
 		}
-		if !task.Sleep(ctx, 10*time.Second) {
+		if !task.Tick(ctx, 10*time.Second) {
 			return
 		}
 	}

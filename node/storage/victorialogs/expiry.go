@@ -52,7 +52,7 @@ func (p *process) runExpiry(ctx context.Context) {
 			lastError = err.Error()
 			p.log.Error("an expired day of the event store could not be deleted", "error", err)
 		}
-		if !task.Sleep(ctx, expiryInterval) {
+		if !task.Tick(ctx, expiryInterval) {
 			return
 		}
 	}

@@ -48,7 +48,7 @@ const alarmInterval = 5 * time.Second
 // runCaptureAlarm raises alerts for sources that miss packets, until ctx ends.
 func (m *Module) runCaptureAlarm(ctx context.Context) error {
 	alarm := blindspot.Alarm{Node: m.Config.Node}
-	for task.Sleep(ctx, alarmInterval) {
+	for task.Tick(ctx, alarmInterval) {
 		for _, a := range alarm.Check(m.captureFacts()) {
 			m.Log.Warn("the state of capture has changed", "part", "capture", "alert", a.Msg)
 			m.Alerts.Raise(a)

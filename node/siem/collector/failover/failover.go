@@ -107,7 +107,7 @@ func (s *Service) Share(name string, in logs.Input) logs.Input {
 
 // Run releases the assignments of inputs that this node no longer has, until ctx ends.
 func (s *Service) Run(ctx context.Context) {
-	for task.Sleep(ctx, 5*pollInterval) {
+	for task.Tick(ctx, 5*pollInterval) {
 		all, _ := s.assignments.All() // each sharedInput reports this error when it reads its assignment
 		for _, a := range all {
 			me := s.cfg.Node

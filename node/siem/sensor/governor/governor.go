@@ -66,7 +66,7 @@ func (c *Clock) setDefaults() {
 		c.Now = time.Now
 	}
 	if c.Sleep == nil {
-		c.Sleep = func(ctx context.Context, d time.Duration) { task.Sleep(ctx, d) }
+		c.Sleep = func(ctx context.Context, d time.Duration) { task.Tick(ctx, d) }
 	}
 }
 

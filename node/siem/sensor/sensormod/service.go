@@ -253,7 +253,7 @@ const priorityCheckInterval = 2 * time.Second
 func (m *Module) prioritizeCapture(ctx context.Context) error {
 	backlogged := false
 	errorLogged := false
-	for task.Sleep(ctx, priorityCheckInterval) {
+	for task.Tick(ctx, priorityCheckInterval) {
 		st := m.events.Journal.Stats()
 		// PinnedBytes is the part of the journal that the store still needs. backlogged is set when that exceeds half
 		// of the journal, and stays set until it has fallen to a quarter.

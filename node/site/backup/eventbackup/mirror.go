@@ -74,7 +74,7 @@ type mirroredStore struct {
 func (m *Mirror) Run(ctx context.Context) {
 	var lastPeers []string
 	var dueAt time.Time
-	for task.Sleep(ctx, pollInterval) {
+	for task.Tick(ctx, pollInterval) {
 		peers := m.listHolders()
 		if slices.Equal(peers, lastPeers) && time.Now().Before(dueAt) {
 			continue

@@ -114,7 +114,7 @@ func (s *Service) Run(ctx context.Context) {
 	atStart := s.findOccasion()
 	retry := task.Backoff{First: time.Minute, Max: time.Hour}
 	var retryAt time.Time
-	for task.Sleep(ctx, pollInterval) {
+	for task.Tick(ctx, pollInterval) {
 		current := s.findOccasion()
 		isStarting := current == atStart && time.Since(began) < startupDelay
 		if isStarting || current.manifest == "" || !current.settings.IsActive() {

@@ -139,7 +139,7 @@ func (c *checker) run(ctx context.Context) {
 	retry := task.Backoff{First: 2 * time.Second, Max: maxRetryDelay}
 	var retryAt time.Time
 	var lastStateKey string
-	for task.Sleep(ctx, pollInterval) {
+	for task.Tick(ctx, pollInterval) {
 		c.mu.Lock()
 		requested := c.checkRequested
 		failed := c.state.Err != nil

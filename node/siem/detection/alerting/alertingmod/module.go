@@ -89,7 +89,7 @@ func (m *Module) open(h *module.Host) error {
 func (m *Module) emitRepeats(ctx context.Context) error {
 	held := &m.detection.Rules.Held
 	evaluator := m.NewLogEvaluator()
-	for task.Sleep(ctx, time.Second) {
+	for task.Tick(ctx, time.Second) {
 		held.Release(false /* all */, evaluator.Raise)
 		m.sink.Advance(time.Now())
 	}
