@@ -67,6 +67,9 @@ type Intake interface {
 	Log() *slog.Logger
 }
 
+// LocalKeyPrefix begins the key of a position that another node does not need in order to take the input over.
+const LocalKeyPrefix = "local/"
+
 // Full is the backpressure policy of an Out, which applies when it cannot accept more lines.
 type Full uint8
 

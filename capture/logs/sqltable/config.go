@@ -10,8 +10,9 @@ import (
 	"time"
 
 	"github.com/go-sql-driver/mysql"
-	_ "github.com/jackc/pgx/v5/stdlib" // registers pgx
-	_ "modernc.org/sqlite"             // registers sqlite
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/stdlib"
+	_ "modernc.org/sqlite" // registers sqlite
 
 	"fengsui/capture/logs"
 	"fengsui/capture/logs/sqltable/unixodbc"
@@ -44,6 +45,9 @@ const (
 	SQLite     = "sqlite"
 	ODBC       = "odbc"
 )
+
+// maxMessageBytes limits a message from PostgreSQL, such as a row. The driver allocates what the server announces.
+const maxMessageBytes = 64 << 20
 
 // New returns the default configuration.
 func New() *Config { return &Config{Every: 10 * time.Second, Late: defaultLate} }
@@ -166,7 +170,12 @@ func (c *Config) Connect(password string, zone *time.Location) (*sql.DB, error) 
 		mode = "verify-full"
 	}
 	u.Scheme, u.Path, u.RawQuery = "postgres", "/"+c.Database, url.Values{"sslmode": {mode}}.Encode()
-	return sql.Open("pgx", u.String())
+	config, err := pgx.ParseConfig(u.String())
+	if err != nil {
+		return nil, err
+	}
+	config.MaxProtocolMessageBodyLen = maxMessageBytes
+	return stdlib.OpenDB(*config), nil
 }
 
 // quoteName quotes the name of one column, table or schema.

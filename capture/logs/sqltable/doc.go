@@ -4,8 +4,9 @@
 // One column, the key, should increase from row to row. A row can become visible later than rows with a higher key if
 // its transaction takes longer. Each pass therefore starts at a floor, which is the key of a row some way before the
 // last, and skips the stored rows by their digests. The database alone sorts and selects, so a key may have any type.
-// Config.Late and Config.LateRows say how far the floor stays behind. The rows below it are counted from time to time,
-// and new ones are reported as a gap.
+// Config.Late and Config.LateRows say how far the floor stays behind. The rows below it are counted from time to time.
+// If there are new ones, the floor falls through a history of digests until it is below them. Rows beyond that history
+// are reported as a gap.
 //
 // Each row becomes an event with the row as a JSON object for its log line, and with one field per column.
 package sqltable

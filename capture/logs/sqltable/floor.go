@@ -32,7 +32,7 @@ func (c *Config) getLate() time.Duration { return cmp.Or(c.Late, defaultLate) }
 
 // raiseFloor moves the floor to one of a pass's keys. Only a time tells how old its row is, so at the end of the table
 // the floor follows other keys only after Config.Late. Until then, a transaction may still commit lower keys.
-func (r *reader) raiseFloor(p *pass, isAtEnd bool) {
+func (r *reader) raiseFloor(p *pass, isAtEnd bool) error {
 	r.watchGrowth(p)
 	floor := p.findFloor(isAtEnd)
 	_, isTime := floor.parseTime()
@@ -44,15 +44,22 @@ func (r *reader) raiseFloor(p *pass, isAtEnd bool) {
 		ended := p.now.Add(time.Since(p.began))
 		r.nextFloors = append(r.nextFloors, plannedFloor{floor, ended.Add(r.config.getLate())})
 	}
-	rowsLeftBehind := 0
+	rowsLeftBehind := -1
 	for len(r.nextFloors) > 0 && !r.nextFloors[0].due.After(p.now) {
 		// A floor that was planned after rows were deleted may lie below the present one.
-		if i := slices.Index(p.keys, r.nextFloors[0].floor); i >= rowsLeftBehind {
-			r.position.Floor, rowsLeftBehind = p.keys[i], i
-		}
+		rowsLeftBehind = max(rowsLeftBehind, slices.Index(p.keys, r.nextFloors[0].floor))
 		r.nextFloors = r.nextFloors[1:]
 	}
+	if rowsLeftBehind < 0 {
+		return nil
+	}
+	if err := r.rememberRows(p, rowsLeftBehind); err != nil {
+		r.position.History = history{} // it no longer ends at the floor
+		return err
+	}
+	r.position.Floor = p.keys[rowsLeftBehind]
 	r.position.RowsBelow += int64(rowsLeftBehind)
+	return nil
 }
 
 // watchGrowth notes where a pass has found its new rows. Random keys, such as UUIDs and digests, have them anywhere.

@@ -8,17 +8,19 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"fengsui/internal/chinatime"
 )
 
 func formatDigest(n int) string {
 	return fmt.Sprintf("'%.12x'", sha256.Sum256([]byte(strconv.Itoa(n))))
 }
 
-func TestLateSetsHowLateARowMayBeCommitted(t *testing.T) {
+func TestALateRowIsFetched(t *testing.T) {
 	for columnType, format := range map[string]func(int) string{
 		"integer": strconv.Itoa, "datetime": formatTimes(time.DateTime, time.Second), "text": formatTimes(time.DateTime, time.Second),
 	} {
-		for late, wantMissed := range map[time.Duration]int{time.Minute: 1, 3 * time.Hour: 0} {
+		for _, late := range []time.Duration{time.Minute, 3 * time.Hour} {
 			tr := newTrail(t, SQLite, openSQLite(t), columnType)
 			tr.config.Late = late
 			tr.insert(1, 10, format)
@@ -27,9 +29,52 @@ func TestLateSetsHowLateARowMayBeCommitted(t *testing.T) {
 			tr.check("first read")
 			tr.check("an hour later")
 			tr.insert(11, 11, format)
-			tr.inserted[11] -= wantMissed
 			tr.check(fmt.Sprintf("a late %s within %v", columnType, late))
-			tr.checkMissed(wantMissed)
+			tr.checkMissed(0)
+		}
+	}
+}
+
+func TestLateRowsAreFetchedFromAnyBlockOfTheHistory(t *testing.T) {
+	const rows = 4 * minBlockRows
+	format := formatTimes(time.DateTime, time.Second)
+	tr := newTrail(t, SQLite, openSQLite(t), "datetime")
+	tr.insert(1, rows, format)
+	tr.restart()
+	tr.check("first read")
+	for _, n := range []int{rows - 300, 2 * minBlockRows, -5, minBlockRows + 1} {
+		tr.insert(n, n+1, format)
+		tr.restart()
+		tr.check(fmt.Sprint("late rows at ", n))
+		tr.checkMissed(0)
+		if got := len(tr.reader.position.Rows); n == rows-300 && got > minBlockRows+100 {
+			t.Errorf("the last pass has read %d rows, want only one block", got)
+		}
+		tr.check("nothing new")
+	}
+	// Another node has the position, but not the full blocks.
+	for _, ref := range tr.reader.position.History.Full {
+		if err := tr.in.Keep(ref.formatKey(), []byte("{}")); err != nil {
+			t.Fatal(err)
+		}
+	}
+	tr.insert(rows-100, rows-100, format)
+	tr.server.Exec(t, "INSERT INTO trail VALUES ("+format(7)+", 0)")
+	tr.check("without the full blocks")
+	tr.checkMissed(1)
+}
+
+func TestSQLiteStampsItsRowsInUTC(t *testing.T) {
+	for columnType, want := range map[string]bool{
+		"datetime DEFAULT CURRENT_TIMESTAMP": true, "text DEFAULT (datetime('now'))": true, "datetime": false,
+		"datetime DEFAULT (datetime('now', 'localtime'))": false, "text DEFAULT (datetime('now', '+8 hours'))": false,
+	} {
+		tr := newTrail(t, SQLite, openSQLite(t), columnType)
+		tr.restart()
+		tr.reader.sender.Zone = nil
+		tr.reader.zone = chinatime.Zone()
+		if err := tr.reader.connect(t.Context()); err != nil || (tr.reader.zone == time.UTC) != want {
+			t.Errorf("%s: got the zone %v and %v, want UTC: %t", columnType, tr.reader.zone, err, want)
 		}
 	}
 }
@@ -39,6 +84,9 @@ func TestRowsThatAreMissedDuringAStopAreShownForADay(t *testing.T) {
 	tr.insert(1, 500, formatTimes(time.DateTime, time.Second))
 	tr.restart()
 	tr.check("first read")
+	tr.reader.position.History = history{} // as release 0.7.0 has left it
+	tr.reader.hasChanges = true
+	tr.check("without a history")
 	tr.server.Exec(t, "INSERT INTO trail VALUES ('2020-01-01 00:00:00', 0), ('2020-01-01 00:00:00', 0)")
 	for range 2 {
 		clear(tr.gaps)
@@ -51,15 +99,16 @@ func TestRowsThatAreMissedDuringAStopAreShownForADay(t *testing.T) {
 	tr.checkMissed(0)
 }
 
-func TestATableThatIsEmptiedAndFilledBetweenTwoPassesIsReported(t *testing.T) {
+func TestATableThatIsEmptiedAndFilledBetweenTwoPassesIsRead(t *testing.T) {
 	tr := newTrail(t, SQLite, openSQLite(t), "integer")
 	tr.insert(1, 2*numberOverlap, strconv.Itoa)
 	tr.restart()
 	tr.check("first read")
 	tr.check("nothing new")
 	tr.server.Exec(t, "DELETE FROM trail", "INSERT INTO trail VALUES (1, 0), (2, 0), (3, 0)")
+	tr.inserted[0] = 3
 	tr.check("second read")
-	tr.checkMissed(3)
+	tr.checkMissed(0)
 }
 
 func TestANumberMayBeCommittedLateInABacklog(t *testing.T) {
@@ -89,8 +138,8 @@ func TestOnlyTextThatGrowsGetsTheShortOverlap(t *testing.T) {
 	}
 }
 
-// Whatever the order of the keys, each row is either stored once or counted as missed.
-func TestEachRowIsStoredOnceOrReported(t *testing.T) {
+// Whatever the order of the keys, each row is stored once.
+func TestEachRowIsStoredOnce(t *testing.T) {
 	random := rand.New(rand.NewPCG(7, 100))
 	for columnType, format := range map[string]func(int) string{
 		"text":     formatDigest,
@@ -104,16 +153,12 @@ func TestEachRowIsStoredOnceOrReported(t *testing.T) {
 		const batches, batchRows = 12, 300
 		for batch := range batches {
 			tr.insert(batch*batchRows, (batch+1)*batchRows-1, format)
-			clear(tr.inserted)
 			tr.check("a batch")
 			if batch%5 == 4 {
 				tr.restart()
 			}
 		}
-		if len(tr.tags) != len(tr.stored) || len(tr.stored) == batches*batchRows {
-			t.Errorf("%s: got %d rows, %d of them distinct, want each once and some beyond the window", columnType, len(tr.tags), len(tr.stored))
-		}
-		tr.checkMissed(batches*batchRows - len(tr.stored))
+		tr.checkMissed(0)
 	}
 }
 

@@ -306,7 +306,7 @@ func TestTextThatSortsBelowTheOverlapIsReported(t *testing.T) {
 	tr.checkMissed(1)
 }
 
-func TestATableThatStartsAgainAtOneIsReported(t *testing.T) {
+func TestATableThatStartsAgainAtOneIsRead(t *testing.T) {
 	tr := newTrail(t, SQLite, openSQLite(t), "integer")
 	tr.insert(1, 2*numberOverlap, strconv.Itoa)
 	tr.restart()
@@ -315,8 +315,9 @@ func TestATableThatStartsAgainAtOneIsReported(t *testing.T) {
 	tr.server.Exec(t, "DELETE FROM trail")
 	tr.check("empty table")
 	tr.server.Exec(t, "INSERT INTO trail VALUES (1, 0)")
+	tr.inserted[0] = 1
 	tr.check("second read")
-	tr.checkMissed(1)
+	tr.checkMissed(0)
 }
 
 func FuzzParsePosition(f *testing.F) {

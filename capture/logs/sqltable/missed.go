@@ -17,19 +17,19 @@ const (
 	countTopic  = "count of rows"
 )
 
-// missedRows describes the rows that have appeared below the floor, where no pass meets them.
+// missedRows describes the rows that have appeared below the floor and its history, where no pass meets them.
 type missedRows struct {
 	Count int64     `json:"count"`
 	Last  time.Time `json:"last"`
 }
 
-// checkRowsBelowFloor looks for missed rows, by comparing the number of rows below the floor with the number that the
-// input has left there. Deleted rows hide as many missed ones.
+// checkRowsBelowFloor looks for late rows, by comparing the number of rows below the floor with the number that the
+// input has left there. Deleted rows hide as many late ones.
 func (r *reader) checkRowsBelowFloor(ctx context.Context, now time.Time) {
 	if r.position.Floor.isSet() && !now.Before(r.nextCount) {
 		began := time.Now()
 		description := ""
-		if err := r.countMissedRows(ctx, now); err != nil {
+		if err := r.reachLateRows(ctx, now); err != nil {
 			description = fmt.Sprintf("cannot check whether rows of %s were missed: %v", r.config.Table, err)
 		}
 		r.nextCount = now.Add(max(minCountInterval, countPauseFactor*time.Since(began)))
@@ -44,22 +44,46 @@ func (r *reader) checkRowsBelowFloor(ctx context.Context, now time.Time) {
 		"raise late or late_rows, or choose a column that grows", r.position.Missed.Count, r.config.Table, r.config.Column))
 }
 
-func (r *reader) countMissedRows(ctx context.Context, now time.Time) error {
+// reachLateRows lowers the floor until no unknown row lies below it. Those that the history does not reach are missed.
+func (r *reader) reachLateRows(ctx context.Context, now time.Time) error {
 	table, err := r.describeTable(ctx)
 	if err != nil {
 		return err
 	}
-	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
-	defer cancel()
-	query, args := r.config.countQuery(table, selection{from: r.position.Floor, byLength: r.position.ByLength})
-	var count int64
-	if err := r.db.QueryRowContext(ctx, query, args...).Scan(&count); err != nil {
+	count, err := r.countRowsBelowFloor(ctx, table)
+	if err != nil {
 		return err
 	}
-	if r.position.IsCounted && count > r.position.RowsBelow {
-		r.position.Missed = missedRows{r.position.Missed.Count + count - r.position.RowsBelow, now}
+	var late int64
+	if r.position.IsCounted {
+		late = count - r.position.RowsBelow
+	}
+	// The steps double, because a count may take long.
+	for blocks := 1; late > 0 && r.position.History.Open.Rows != nil; blocks *= 2 {
+		if err := r.lowerFloor(blocks); err != nil {
+			return err
+		}
+		count, err = r.countRowsBelowFloor(ctx, table)
+		if err != nil {
+			return err
+		}
+		late = min(late, count-r.position.RowsBelow)
+	}
+	if late > 0 {
+		r.position.Missed = missedRows{r.position.Missed.Count + late, now}
 	}
 	r.hasChanges = r.hasChanges || !r.position.IsCounted || count != r.position.RowsBelow
 	r.position.RowsBelow, r.position.IsCounted = count, true
 	return nil
+}
+
+func (r *reader) countRowsBelowFloor(ctx context.Context, table layout) (count int64, err error) {
+	if !r.position.Floor.isSet() {
+		return 0, nil
+	}
+	ctx, cancel := context.WithTimeout(ctx, queryTimeout)
+	defer cancel()
+	query, args := r.config.countQuery(table, selection{from: r.position.Floor, byLength: r.position.ByLength})
+	err = r.db.QueryRowContext(ctx, query, args...).Scan(&count)
+	return count, err
 }

@@ -17,7 +17,8 @@ type pass struct {
 	now   time.Time
 	began time.Time // by the machine's clock
 	met   rowSet
-	keys  []key // of the rows that were met, in the database's order
+	keys  []key    // of the rows that were met, in the database's order
+	ids   []uint64 // of the same rows
 	// newest is the index of the last key that is not in the future. A row with a wrong date must not raise the floor.
 	newest  int
 	newRows int
@@ -209,6 +210,7 @@ func (p *pass) markMet(k key, id uint64) {
 		return
 	}
 	p.keys = append(p.keys, k)
+	p.ids = append(p.ids, id)
 	switch top := p.position.Top; {
 	case p.isPastTop:
 	case k == top:

@@ -32,6 +32,7 @@ type position struct {
 	RowsBelow int64      `json:"rows_below,omitempty"`
 	IsCounted bool       `json:"counted,omitempty"`
 	Missed    missedRows `json:"missed,omitzero"`
+	History   history    `json:"history,omitzero"`
 	// Released is the position in the first format. It is kept until a pass has reached the end of the table.
 	Released *releasedPosition `json:"released,omitempty"`
 }

@@ -88,6 +88,15 @@ func (r *reader) connect(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
+	if r.config.Driver == SQLite && r.sender.Zone == nil {
+		isUTC, err := r.config.isStampedInUTC(ctx, r.db)
+		if err != nil {
+			return fmt.Errorf("read %s: %w", r.config.Table, err)
+		}
+		if isUTC {
+			r.zone = time.UTC
+		}
+	}
 	if err := r.loadPosition(table); err != nil {
 		return fmt.Errorf("load the table's read position: %w", err)
 	}
@@ -167,13 +176,17 @@ func (r *reader) makePass(ctx context.Context, now time.Time) (isAtEnd bool, _ e
 	if isEmptied || !r.position.Floor.isSet() {
 		r.position.RowsBelow, r.position.IsCounted = 0, true
 	}
-	// The floor never falls, so no later pass can meet a row that this one has not.
+	// No later pass can meet a row that this one has not, unless lowerFloor adds it again.
 	r.position.Rows = p.met
-	r.raiseFloor(p, isAtEnd)
+	if err := r.raiseFloor(p, isAtEnd); err != nil {
+		return false, err
+	}
 	if isAtEnd {
 		r.position.Released = nil
 		r.position.HasReachedEnd = true
+		floor := r.position.Floor
 		r.checkRowsBelowFloor(ctx, now)
+		isAtEnd = r.position.Floor == floor
 	}
 	return isAtEnd, r.saveChanges(ctx)
 }

@@ -50,6 +50,20 @@ func (c *Config) readLayout(ctx context.Context, db *sql.DB) (l layout, _ error)
 	return l, result.Err()
 }
 
+// isStampedInUTC reports whether SQLite fills in the times of the table by itself, which it does in UTC. A default with
+// a modifier, such as 'localtime' or '+8 hours', gives another zone.
+func (c *Config) isStampedInUTC(ctx context.Context, db *sql.DB) (bool, error) {
+	const query = "SELECT coalesce(group_concat(dflt_value, ' '), '') FROM pragma_table_info(?1)"
+	var defaults string
+	err := db.QueryRowContext(ctx, query, c.Table[strings.LastIndexByte(c.Table, '.')+1:]).Scan(&defaults)
+	return presentTime.MatchString(defaults) && !shiftedTime.MatchString(defaults), err
+}
+
+var (
+	presentTime = lazyregexp.New(`(?i)current_timestamp|['"]now['"]|datetime\(\)`)
+	shiftedTime = lazyregexp.New(`(?i)localtime|\d hour`)
+)
+
 // makeRow returns room for the columns and zone hints of a row, and the pointers through which Scan fills it.
 func (l layout) makeRow() (scanned, targets []any) {
 	scanned = make([]any, len(l.names)+len(l.zoneHints))

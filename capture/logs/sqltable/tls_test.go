@@ -2,11 +2,31 @@ package sqltable
 
 import (
 	"encoding/binary"
+	"errors"
 	"io"
 	"net"
 	"testing"
 	"time"
+
+	"github.com/jackc/pgx/v5/pgproto3"
+
+	"fengsui/capture/logs/sqltable/sqltest"
 )
+
+func TestAnOversizedRowOfPostgreSQLIsRefused(t *testing.T) {
+	server := sqltest.PostgreSQL(t)
+	config := &Config{Driver: PostgreSQL, Address: server.Address, Database: server.Database, User: server.User}
+	db, err := config.open()
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer db.Close()
+	var text string
+	err = db.QueryRowContext(t.Context(), "SELECT repeat('a', $1)", maxMessageBytes).Scan(&text)
+	if _, isRefused := errors.AsType[*pgproto3.ExceededMaxBodyLenErr](err); !isRefused {
+		t.Errorf("got %d bytes and %v, want the message refused", len(text), err)
+	}
+}
 
 func TestPostgreSQLIsAskedForTLSByDefault(t *testing.T) {
 	const sslRequestCode = 80877103

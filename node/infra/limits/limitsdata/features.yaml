@@ -197,6 +197,12 @@
     default: {count: 1024, source: capture/logs/tail.filesMax}
   - what: {en: files in a zip or tar archive, zh: 每个 zip 或 tar 归档中的文件}
     default: {count: 256, source: capture/logs/tail.membersMax}
+  - what: {en: rows of a table among which a late row is fetched, zh: 可补读迟到行的最近行数}
+    default: {count: 1_000_000, source: capture/logs/sqltable.maxHistoryRows}
+    when_reached: {en: Health counts the row., zh: 该行计入健康检查。}
+  - what: {en: "a message from PostgreSQL, such as a row", zh: PostgreSQL 的单条消息（如一行）}
+    default: {size: 64 MiB, source: capture/logs/sqltable.maxMessageBytes}
+    when_reached: {en: The query fails and says so., zh: 查询失败并给出提示。}
   - what: {en: alerts about silent senders that one input raises at once, zh: 每路接入一次产生的日志中断告警}
     default: {count: 16, source: node/siem/collector.silencesMax}
   - what: {en: concurrent requests to an HTTP input, zh: HTTP 接入的并发请求}

@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"strings"
 	"time"
 
 	"fengsui/capture/logs"
@@ -319,6 +320,9 @@ func (i *sharedIntake) Position(key string) ([]byte, error) {
 
 // Keep implements logs.Intake. It saves the read position for key in the shared store, and locally.
 func (i *sharedIntake) Keep(key string, position []byte) error {
+	if strings.HasPrefix(key, logs.LocalKeyPrefix) {
+		return i.Intake.Keep(key, position)
+	}
 	s := i.input.service
 	p, _, err := s.positionSets.Get(s.cfg.Site, i.input.id)
 	if err == nil {
