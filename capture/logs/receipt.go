@@ -13,6 +13,12 @@ type Receipts interface {
 	Since(point uint64) ([]uint64, error)
 }
 
+// RestoredReceipts is implemented by the Receipts of a node, which a restore leaves with logs but without positions.
+type RestoredReceipts interface {
+	// ListLastTags returns the tags of the last stored lines by sender, or nothing if the node was not restored.
+	ListLastTags(ctx context.Context) (map[string][]uint64, error)
+}
+
 type receiptsKey struct{}
 
 // WithReceipts returns a context that carries r, to be passed to an input's Run method. Receipts is not offered through

@@ -172,6 +172,9 @@ func (s *Sender) Silent(now time.Time) (since time.Time, silent bool) {
 // MarkFinite marks the sender as finite, like a file, so that its silence is not reported.
 func (s *Sender) MarkFinite() { s.finite.Store(true) }
 
+// MarkEndless undoes MarkFinite.
+func (s *Sender) MarkEndless() { s.finite.Store(false) }
+
 // Expected reports whether more lines are expected from the sender. A single line does not establish that it sends
 // regularly.
 func (s *Sender) Expected() bool { return !s.finite.Load() && s.lines.Load() > 1 }

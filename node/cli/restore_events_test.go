@@ -50,7 +50,6 @@ func TestLogsAndEvidenceOutliveTheCountysDisk(t *testing.T) {
 	l.write("sample.rules", string(sampledata.Rules()))
 	l.write("sample.pcap", string(sampledata.Capture()))
 	l.must("county", "input add file name=app paths=@app.log")
-	l.must("county", "capture evidence on")
 	l.must("county", "policy issue ruleset base @sample.rules")
 	l.prints("county", "policy status ruleset base", "applied")
 	l.must("county", "capture replay @sample.pcap --speed 0 --wait")
@@ -74,8 +73,8 @@ func TestLogsAndEvidenceOutliveTheCountysDisk(t *testing.T) {
 	if digest == "" {
 		t.Fatal("got evidence without a digest, want packets")
 	}
-	const countLogs = "query precious --in logs --since 4800h --count"
-	const countFlows = "query * --in events --since 4800h --count"
+	const countLogs = "query precious --in logs --since 4800h --count --partial"
+	const countFlows = "query * --in events --since 4800h --count --partial"
 	l.prints("county", countLogs, `(?m)^3$`)
 	l.prints("county", countFlows, `(?m)^[1-9]`)
 
@@ -102,16 +101,14 @@ func TestLogsAndEvidenceOutliveTheCountysDisk(t *testing.T) {
 		}
 		return nil
 	})
-	if err := os.Remove(filepath.Join(dir, "app.log")); err != nil {
-		t.Fatal(err)
-	}
+	l.write("app.log", logs.String()+"precious line from after the backup\n")
 
 	said := l.must("anew", "node restore --from @city/backups/440106 --key @key --node n2")
 	if !strings.Contains(said, "days restored: 3 of logs") || strings.Contains(said, "- events:") {
 		t.Errorf("got %s, want three days of logs, and no events missing", said)
 	}
 	l.start("anew")
-	l.prints("anew", countLogs, `(?m)^3$`)
+	l.prints("anew", countLogs, `(?m)^4$`)
 	l.prints("anew", countFlows, `(?m)^[1-9]`)
 	l.prints("anew", showEvidence, digest)
 	l.prints("city", showEvidence, digest)

@@ -78,6 +78,7 @@ func (f *follower) startFollowing(e Entry) (err error) {
 		}
 		return err
 	}
+	f.endPredecessors(s)
 	f.followed[e.ID] = s
 	// The saved position is out of date and lacks this file, so it must be saved before any line is emitted.
 	f.dirty = true
@@ -266,11 +267,14 @@ func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 			bestIndex = i
 		}
 	}
-	var resumeMark Mark
+	var resumeMark, unmarked Mark
 	if bestIndex >= 0 {
 		resumeMark = marks[bestIndex]
 	}
 	alreadyRead, err := f.isAlreadyReadCopy(s, part, head, resumeMark.Offset)
+	if err == nil && bestIndex < 0 && !alreadyRead {
+		unmarked, err = f.findUnmarkedOffset(s, part)
+	}
 	if err != nil {
 		return err
 	}
@@ -281,6 +285,8 @@ func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	// archiveTruncated means that the archive is truncated, and may still be being written.
 	case alreadyRead && part.archiveTruncated:
 		return errDeferred
+	case unmarked.Offset > 0:
+		resumeMark = unmarked
 	case alreadyRead || skipsExisting:
 		resumeMark = Mark{Offset: part.size}
 	case bestIsRetired:

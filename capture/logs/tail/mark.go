@@ -59,9 +59,12 @@ type positionEntry struct {
 }
 
 const (
-	positionKey  = "files"
-	tailBytes    = 256
-	checkDigits  = 8
+	positionKey = "files"
+	tailBytes   = 256
+	checkDigits = 8
+
+	tagOffsetModulus = 1 << 20 // see recordTag
+
 	storedTagTTL = time.Hour // time after loading for which the tags of already stored lines are kept
 )
 
@@ -75,7 +78,7 @@ func digest(b []byte) uint64 {
 // number.
 func recordTag(offset int64, record []byte) uint64 {
 	// The low 20 bits of the offset go above the 32 bits of the checksum. One is added so that a tag is never 0.
-	offsetPart := uint64(offset%(1<<20) + 1)
+	offsetPart := uint64(offset%tagOffsetModulus + 1)
 	return offsetPart<<32 | uint64(crc32.ChecksumIEEE(record))
 }
 

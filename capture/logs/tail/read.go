@@ -33,6 +33,8 @@ type filePart struct {
 	encoding logfile.Form
 	sender   *logs.Sender
 
+	senderSince time.Time // when the sender was looked up
+
 	size             int64 // size at discovery
 	memberName       string
 	memberIndex      int
@@ -214,7 +216,8 @@ func (f *follower) emitRecord(part *filePart, at int64, record []byte, truncated
 	// long time, in which case a new one is needed.
 	if part.sender == nil || part.sender.IsEvicted() {
 		part.sender = f.intake.Sender(part.name(), netip.Addr{})
-		// A file is finite, so the sender's silence must not be reported.
+		part.senderSince = time.Now()
+		// The silence of a file is not reported until watchGrowth has seen it being written.
 		part.sender.MarkFinite()
 		if part.Fields != "" && part.Fields != string(record) { // the new sender has not seen the #Fields line
 			if err := f.out.Line(part.sender, []byte(part.Fields)); err != nil {

@@ -130,8 +130,9 @@ type follower struct {
 	eventLogs eventLogs                // Windows event log files, which are read separately
 	// retired holds the marks of files that are not followed now, in case their content reappears.
 	retired          []Mark
-	firstSeenModTime map[string]int64 // by unrotated path: the file's modification time when it was first seen
-	storedTags       map[uint64]int   // counts, by tag (line identifier), the lines that were stored before a crash
+	firstSeenModTime map[string]int64    // by unrotated path: the file's modification time when it was first seen
+	storedTags       map[uint64]int      // counts, by tag (line identifier), the lines that were stored before a crash
+	lastStoredTags   map[string][]uint64 // by unrotated path; see loadLastStored
 	positionLoadedAt time.Time
 
 	firstRun       bool // no position is stored: Rules.Start decides where to begin
@@ -179,6 +180,10 @@ func Follow(ctx context.Context, in logs.Intake, place Place, rules Rules) error
 	defer f.close()
 	if err := f.loadPosition(); err != nil {
 		return err
+	}
+	f.loadLastStored(ctx)
+	if ctx.Err() != nil { // a poll would save a position without that knowledge
+		return nil
 	}
 	for {
 		more, err := f.poll()
@@ -474,6 +479,7 @@ func (f *follower) readBatch(s *followedFile) (more bool, err error) {
 		if s.idlePolls > maxIdlePolls && s.Size == part.Offset {
 			return false, nil
 		}
+		defer f.watchGrowth(s)
 		return f.read(s, part, false /* lastRead */)
 	}
 	i := slices.IndexFunc(s.parts, func(part *filePart) bool { return !part.Done })

@@ -46,6 +46,8 @@ type Config struct {
 	OnSilence    func(s Silence)             // called once when a sender has stopped sending
 	OnLoss       func(lines uint64)          // called for lines that the kernel has dropped; may be nil
 	TLS          func() (*tls.Config, error) // the site's TLS server configuration
+	// ListLastTags visits the TagField of the last line that a restore has brought back of each sender. It may be nil.
+	ListLastTags func(ctx context.Context, input string, visit func(sender, tag string)) error
 	// directory for the read positions, which record how far each input has read
 	Dir       string
 	Retention time.Duration     // retention of logs; older timestamps are not trusted

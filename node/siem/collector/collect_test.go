@@ -103,6 +103,31 @@ func collector(m *memory, run func(ctx context.Context, in logs.Intake) error) *
 	})
 }
 
+func TestAFollowedAuditLogNamesItsHost(t *testing.T) {
+	own, err := readHostname()
+	if err != nil {
+		t.Fatal(err)
+	}
+	const record = `type=USER_LOGIN msg=audit(1799550000.123:42): pid=7 uid=0 auid=0 ses=1 msg='op=login acct="root" res=failed'`
+	for _, c := range []struct{ path, line, want string }{
+		{"/var/log/audit/audit.log", record, own},
+		{"/srv/copies/audit.log", record, "in"},
+		{"/var/log/audit/audit.log", "node=db7 " + record, "db7"},
+	} {
+		m := &memory{}
+		collector := collector(m, nil)
+		collector.inputs[0].Kind = "file"
+		out := collector.open(logs.Wait, 0)
+		file := collector.inputs[0].Sender(c.path, netip.Addr{})
+		if err := errors.Join(out.Line(file, []byte(c.line)), out.Commit(t.Context())); err != nil {
+			t.Fatal(err)
+		}
+		if got := m.events[0].Text(event.HostName); got != c.want {
+			t.Errorf("%s in %s: got the host %q, want %q", c.line, c.path, got, c.want)
+		}
+	}
+}
+
 func TestBytesCanBeMadeAgain(t *testing.T) {
 	gb, err := simplifiedchinese.GB18030.NewEncoder().String("用户“张伟”登录失败 𠀀")
 	if err != nil {

@@ -16,15 +16,15 @@ type History interface {
 	Since(first uint64, visit func(*event.Event)) error
 }
 
-// tagField is the event field that holds a line's tag, in base 36. A tag is a number that a file input derives from the
+// TagField is the event field that holds a line's tag, in base 36. A tag is a number that a file input derives from the
 // line's position and content. After a crash, the input reads the tags back to learn which of its lines were stored
 // after its last saved position, so that it does not store them twice.
-const tagField = "fengsui.receipt"
+const TagField = "fengsui.receipt"
 
 func addTag(e *event.Event, from *logs.Sender) {
 	if tag := from.Tag(); tag != 0 {
 		var b [13]byte // a uint64 has at most 13 digits in base 36
-		e.Bytes(e.Name(tagField), strconv.AppendUint(b[:0], tag, 36))
+		e.Bytes(e.Name(TagField), strconv.AppendUint(b[:0], tag, 36))
 	}
 }
 
@@ -36,6 +36,21 @@ func (in *input) withReceipts(ctx context.Context) context.Context {
 		return ctx
 	}
 	return logs.WithReceipts(ctx, receipts{in})
+}
+
+// ListLastTags implements logs.RestoredReceipts.
+func (r receipts) ListLastTags(ctx context.Context) (map[string][]uint64, error) {
+	list := r.in.collector.cfg.ListLastTags
+	if list == nil {
+		return nil, nil
+	}
+	tags := map[string][]uint64{}
+	err := list(ctx, r.in.Name, func(sender, text string) {
+		if tag, err := strconv.ParseUint(text, 36, 64); err == nil {
+			tags[sender] = append(tags[sender], tag)
+		}
+	})
+	return tags, err
 }
 
 // Next implements logs.Receipts.
@@ -53,7 +68,7 @@ func (r receipts) Since(first uint64) (tags []uint64, err error) {
 		}
 		fields := e.Fields()
 		for i := len(fields) - 1; i >= 0; i-- {
-			if e.NameOf(&fields[i]) == tagField {
+			if e.NameOf(&fields[i]) == TagField {
 				if tag, err := strconv.ParseUint(string(e.Raw(&fields[i])), 36, 64); err == nil {
 					tags = append(tags, tag)
 				}

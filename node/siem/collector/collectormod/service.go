@@ -70,6 +70,7 @@ func (m *Module) openCollector() error {
 	}
 	// The collector reads the journal back after a crash, so that it does not collect the last lines of files twice.
 	cfg.History = m.events.Journal
+	cfg.ListLastTags = m.listLastTags
 	// The TLS configuration is fetched only when an input needs it. It depends on the ledger, the site's replicated
 	// state, which has no leader yet at this point.
 	cfg.TLS = func() (*tls.Config, error) { return m.CA.TLS() }
