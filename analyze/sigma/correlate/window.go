@@ -1,6 +1,7 @@
 package correlate
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -32,6 +33,8 @@ type Hit struct {
 	Number   float64
 	Event    uint64 // distinguishes events
 	Sequence uint64 // of the event in the store, 0 when it has none
+
+	total float64 // in a sliding sum: Number, plus the total of the group's hit before this one
 }
 
 // EventsMax is the maximum length of Match.Events.
@@ -60,13 +63,14 @@ type group struct {
 // Window counts the hits of one correlation rule, by group. Each group has its own time window, whose length (span) is
 // the rule's timespan. The time windows are of one of two types.
 //
-// If the rule has a threshold, such as "at least 10 hits", they are sliding windows. A group then matches as soon as it
-// reaches the threshold. Otherwise, as for "fewer than 10 hits" or an average, they are fixed windows. A fixed window
-// is evaluated when it ends.
+// If the rule has a threshold, such as "at least 10 hits" or "a sum over 1000", they are sliding windows. A group then
+// matches as soon as it reaches the threshold. Otherwise, as for "fewer than 10 hits" or an average, they are fixed
+// windows. A fixed window is evaluated when it ends.
 type Window struct {
 	rule          *rule.Correlation
 	span          int64
-	threshold     int // hits required within the span; 0 with fixed windows
+	threshold     int // hits required within the span; 0 with fixed windows and sums
+	isSlidingSum  bool
 	latestHitTime int64
 	groups        map[string]*group
 	queue         []*group // groups in the order in which they are checked for expiry and evicted
@@ -79,7 +83,10 @@ type Window struct {
 
 // New makes the window of a correlation.
 func New(c *rule.Correlation) *Window {
+	isOtherBound := func(b rule.Bound) bool { return b.Order != rule.Greater && b.Order != rule.GreaterEqual }
 	return &Window{
+		isSlidingSum: c.Type == rule.ValueSum && !slices.ContainsFunc(c.Bounds, isOtherBound),
+
 		rule:       c,
 		span:       int64(c.Timespan),
 		threshold:  min(c.TriggerCount(), hitsMax),
@@ -100,10 +107,10 @@ func (w *Window) Limit(groups int) {
 func (w *Window) Groups() int { return len(w.groups) }
 
 // isSliding reports whether the groups have sliding windows, as opposed to fixed ones.
-func (w *Window) isSliding() bool { return w.threshold > 0 }
+func (w *Window) isSliding() bool { return w.threshold > 0 || w.isSlidingSum }
 
 // isFixed reports whether the groups have fixed windows, which are evaluated when they end.
-func (w *Window) isFixed() bool { return w.threshold == 0 }
+func (w *Window) isFixed() bool { return !w.isSliding() }
 
 // Add counts a hit, and calls match for each group that matches as a result: the hit's own, or others whose window has
 // ended.
@@ -129,7 +136,10 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	}
 	g.windowStart = min(g.windowStart, h.Time)
 	at := w.insert(g, h)
-	if w.isSliding() {
+	switch {
+	case w.isSlidingSum:
+		w.slideSum(g, at, match)
+	case w.isSliding():
 		if first, last, ok := w.findFullSpan(g, at); ok {
 			w.fire(g, first, last, float64(w.threshold), match)
 		}
@@ -137,6 +147,30 @@ func (w *Window) Add(h Hit, match func(Match)) {
 	for len(w.groups) > w.groupLimit || w.hitCount > w.hitLimit {
 		w.evict()
 	}
+}
+
+// slideSum fires if a span that holds the new hit, whose index is at, meets the bounds.
+func (w *Window) slideSum(g *group, at int, match func(Match)) {
+	var total float64
+	switch {
+	case at > 0:
+		total = g.hits[at-1].total
+	case len(g.hits) > 1:
+		total = g.hits[1].total - g.hits[1].Number
+	}
+	for last := at; last < len(g.hits); last++ {
+		total += g.hits[last].Number
+		g.hits[last].total = total
+		first := findHit(g.hits, g.hits[last].Time-w.span)
+		if sum := total - g.hits[first].total + g.hits[first].Number; first <= at && w.meetsBounds(sum) {
+			w.fire(g, first, last, sum, match)
+			return
+		}
+	}
+}
+
+func (w *Window) meetsBounds(value float64) bool {
+	return !slices.ContainsFunc(w.rule.Bounds, func(b rule.Bound) bool { return !b.Order.Holds(value, b.Value) })
 }
 
 func (w *Window) addGroup(key string, at int64) *group {
@@ -154,6 +188,9 @@ const repeatsMax = 1024
 func (w *Window) AddTimes(h Hit, n int, match func(Match)) {
 	switch {
 	case w.countsDistinct() || w.rule.Type == rule.TemporalOrdered:
+		n = 1
+	case w.isSlidingSum:
+		h.Number *= float64(n)
 		n = 1
 	case w.isSliding():
 		n = min(n, w.threshold) // further hits would be ignored, because the group has fired
@@ -173,10 +210,10 @@ func (w *Window) insert(g *group, h Hit) int {
 		if n := len(g.hits); n > 0 {
 			newest = max(newest, g.hits[n-1].Time)
 		}
-		expired, _ := slices.BinarySearchFunc(g.hits, newest-lateness-w.span, func(h Hit, t int64) int {
-			return compareTime(h.Time, t)
-		})
-		w.drop(g, 0, expired)
+		// A sum may hold many hits, so they are not moved.
+		expired := findHit(g.hits, newest-lateness-w.span)
+		g.hits = g.hits[expired:]
+		w.hitCount -= expired
 	}
 	if w.countsDistinct() {
 		// If the group already has a hit with the same value or rule, keep only the later of the two.
@@ -199,14 +236,10 @@ func (w *Window) insert(g *group, h Hit) int {
 	return at
 }
 
-func compareTime(a, b int64) int {
-	switch {
-	case a < b:
-		return -1
-	case a > b:
-		return 1
-	}
-	return 0
+// findHit returns the index of the first hit at or after a time.
+func findHit(hits []Hit, at int64) int {
+	i, _ := slices.BinarySearchFunc(hits, at, func(h Hit, at int64) int { return cmp.Compare(h.Time, at) })
+	return i
 }
 
 // countsDistinct reports whether only the latest hit of each value, or of each rule, counts.
@@ -326,12 +359,9 @@ func (w *Window) evaluateAtEnd(g *group, match func(Match)) {
 		return
 	}
 	count := w.measure(g.hits)
-	for _, b := range w.rule.Bounds {
-		// Order is the bound's comparison operator. The group matches only if all bounds are met.
-		if !b.Order.Holds(count, b.Value) {
-			w.drop(g, 0, len(g.hits))
-			return
-		}
+	if !w.meetsBounds(count) {
+		w.drop(g, 0, len(g.hits))
+		return
 	}
 	w.fire(g, 0, len(g.hits)-1, count, match)
 }

@@ -74,11 +74,14 @@ func TestWindows(t *testing.T) {
 	f(ordered, "0 x 0,50 x 0,100 x 1", "x 2 50-100")
 	ordered.Rules = []string{"a", "b", "c"}
 	f(ordered, "0 x 0,1 x 1,2 x 0,3 x 2", "x 3 0-3")
-	f(rule.Correlation{
-		Type:     rule.ValueSum,
-		Timespan: minute,
-		Bounds:   bound(rule.Greater, 9),
-	}, "0 x 0 5,1 x 0 6", "x 11 0-1")
+	sum := rule.Correlation{Type: rule.ValueSum, Timespan: minute, Bounds: bound(rule.Greater, 9)}
+	f(sum, "0 x 0 5,1 x 0 6", "x 11 0-1")
+	f(sum, "0 x 0 1,59 x 0 5,61 x 0 5", "x 10 59-61") // it slides
+	f(sum, "0 x 0 5,61 x 0 5,122 x 0 5,183 x 0 4,184 x 0 5", "")
+	f(sum, "50 x 0 4,70 x 0 4,10 x 0 2", "x 10 10-70") // late
+	f(sum, "0 x 0 10,1 x 0 10,61 x 0 10", "x 10 0-0, x 10 61-61")
+	sum.Bounds = bound(rule.Less, 9)
+	f(sum, "0 x 0 5,1 x 0 6,70 x 0 3", "x 3 70-70")
 	f(rule.Correlation{
 		Type:     rule.ValueAverage,
 		Timespan: minute,
