@@ -247,6 +247,14 @@ func TestTheDefendersOwnValuesAreNotTicked(t *testing.T) {
 	})
 }
 
+func TestANumberedHeadingIsNoDomain(t *testing.T) {
+	checkReadings(t, [][2]string{
+		{"二、排查方法\n1.Linux\n查看计划任务。\n2.Windows\n查看注册表。", ""},
+		{"排查方法：\n3.1.Java 应用\n4.Office文档\n5.APP", ""},
+		{"恶意域名：\n88.top\n12.CC", "88.top 12.cc"},
+	})
+}
+
 func TestASpaceAfterTheDotOfAName(t *testing.T) {
 	checkReadings(t, [][2]string{
 		{"木马回连news. bad-one.com。", "news.bad-one.com"},

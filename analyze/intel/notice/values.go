@@ -343,6 +343,14 @@ func readFurtherPort(s string, previous value) value {
 	return v
 }
 
+// numberedHeading matches a number and a capitalized word, such as 2.Windows or 3.1.Java, which are top-level domains too.
+var numberedHeading = lazyregexp.New(`^(\d\d?\.)+[A-Z][A-Za-z]+$`)
+
+func isAbusedEnding(ending string) bool {
+	ending = strings.ToLower(ending)
+	return usualEndings()[ending] || cheapEndings()[ending]
+}
+
 func readName(s, word string) value {
 	name := strings.TrimRight(word, ".-_")
 	ending := cutLastLabel(name)
@@ -350,7 +358,7 @@ func readName(s, word string) value {
 		return value{}
 	}
 	v := parseValue(threat.Domain, name)
-	if v.fault != "" {
+	if v.fault != "" || numberedHeading.MatchString(name) && !isAbusedEnding(ending) {
 		return value{}
 	}
 	return readPortAndPath(s, v, threat.DomainPort)
