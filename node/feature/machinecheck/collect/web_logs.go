@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"io/fs"
 	"slices"
 	"strings"
 
@@ -61,6 +62,27 @@ func (c *collector) copyWebLogs() {
 	for _, path := range c.sortNewestFirst(c.web.outputLogs) {
 		c.noteUnread(path, c.copyPrintedRequests(path))
 	}
+	c.copyListedRequests()
+}
+
+// copyListedRequests adds the requests in the output of containers that UAC has saved.
+func (c *collector) copyListedRequests() {
+	const folder = "live_response/containers"
+	if c.uacOutput == nil {
+		return
+	}
+	entries, _ := c.uacOutput.ReadDir(folder) // the search for containers reports a failure
+	for _, entry := range entries {
+		if !strings.Contains(entry.Name(), "_container_logs_") {
+			continue
+		}
+		name := folder + "/" + entry.Name()
+		file, info, err := c.uacOutput.OpenRegular(name)
+		if err == nil {
+			err = errors.Join(c.addPrintedRequests("/"+name, file, info), file.Close())
+		}
+		c.noteUnread(name, err)
+	}
 }
 
 // isAccessLog recognizes a file by its name or its first lines.
@@ -93,6 +115,10 @@ func (c *collector) copyPrintedRequests(path string) error {
 		return err
 	}
 	defer file.Close()
+	return c.addPrintedRequests(path, file, info)
+}
+
+func (c *collector) addPrintedRequests(path string, file io.ReaderAt, info fs.FileInfo) error {
 	content := io.NewSectionReader(file, 0, info.Size())
 	if info.Size() > maxTextLogBytes && !isBinaryLog(path) {
 		content = cutToLastLines(file, info.Size())

@@ -169,6 +169,11 @@ func TestCopiesGiveOneResultAsFoldersAndArchives(t *testing.T) {
 			"live_response/process/ps_-ef.txt":                       "UID PID PPID C STIME TTY TIME CMD\nwww 9 1 0 10:00 ? 00:00:01 ./a8Fk2\n",
 			"live_response/process/running_processes_full_paths.txt": "lrwxrwxrwx 1 www www 0 Mar 2 10:00 /proc/9/exe -> /tmp/a8Fk2 (deleted)\n",
 		}, "db1!", 0},
+		"a container's output": {copiedFiles{
+			"[root]/etc/passwd": copiedPasswd, "live_response/network/hostname.txt": "db1\n",
+			"live_response/containers/docker_container_logs_3f2a9c1b7d10.txt": "password=secret\n" +
+				`45.77.31.45 - - [02/Mar/2026:10:00:00 +0800] "GET /a.php?id=1%20union%20select%201,2 HTTP/1.1" 200 9 "-" "a"` + "\n",
+		}, "db1", 1},
 		"drives":      {copiedFiles{"pc/C/WINDOWS/system32/tasks/a": plantedTask, "pc/D/notes/a.txt": "text"}, "unnamed-host!", 0},
 		"loose tasks": {copiedFiles{"pc/Tasks/a": plantedTask, "pc/Tasks/Vendor/b": plantedTask}, "unnamed-host!", 0},
 		"PowerShell": {copiedFiles{

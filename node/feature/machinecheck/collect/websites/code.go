@@ -40,7 +40,7 @@ type Command struct{ Text, Origin string }
 
 // IsFolderSettings reports whether a file of this name holds the settings of its folder.
 func (c Code) IsFolderSettings(name string) bool {
-	usual := []string{".htaccess", ".user.ini", "web.config", "web-inf"}
+	usual := []string{".htaccess", ".user.ini", "web.config", "web-inf", "meta-inf"}
 	return slices.Contains(usual, strings.ToLower(name)) || slices.Contains(c.FolderSettings, name)
 }
 
@@ -55,8 +55,11 @@ func ReadFolderSettings(ctx context.Context, m Machine, file string) Result {
 		}
 	case "web-inf":
 		f.readServlets(f.Files.Join(file, "web.xml"))
-		f.isGuessing = true // Tomcat ignores the docBase that many applications bring along
-		f.readTomcatFile(&tomcat{base: folder, applications: folder}, f.Files.Join(folder, "META-INF", "context.xml"))
+	case "meta-inf":
+		f.isGuessing = true                      // Tomcat ignores the docBase that many applications bring along
+		base := f.Files.Dir(f.Files.Dir(folder)) // as for webapps/NAME
+		t := &tomcat{base: base, applications: folder, variables: f.readTomcatVariables(base, f.Files.Join(base, "conf"))}
+		f.readTomcatFile(t, f.Files.Join(file, "context.xml"))
 	default: // a name that the server's settings have chosen does not tell the syntax
 		r := apacheReader{finder: f, root: folder, scriptFolder: folder, variables: variables{}, macros: map[string][][]string{}}
 		r.readFiles(file)

@@ -23,12 +23,7 @@ func (f *finder) readTomcat(base string, properties variables) {
 	if packaged := "/etc/" + f.Files.Base(base); !f.exists(conf) && strings.HasPrefix(base, "/var/lib/") {
 		conf = packaged // a copy may lack the link
 	}
-	v := variables{}
-	for _, name := range []string{"catalina.base", "catalina.home", "tongweb.base", "tongweb.home", "tongweb.root"} {
-		v[name] = base
-	}
-	f.readAssignments(f.Files.Join(conf, "catalina.properties"), v)
-	f.readAssignments(f.Files.Join(base, "bin", "setenv.sh"), v)
+	v := f.readTomcatVariables(base, conf)
 	maps.Copy(v, properties)
 	for _, name := range []string{"CATALINA_OPTS", "JAVA_OPTS"} {
 		f.addJavaAgents(f.Files.Join(base, "bin", "setenv.sh"), base, v[name])
@@ -53,6 +48,16 @@ func (f *finder) readTomcat(base string, properties variables) {
 		f.addSites(f.Files.Join(base, name), base)
 	}
 	f.addLogFolder(f.Files.Join(base, "logs"), 1)
+}
+
+func (f *finder) readTomcatVariables(base, conf string) variables {
+	v := variables{}
+	for _, name := range []string{"catalina.base", "catalina.home", "tongweb.base", "tongweb.home", "tongweb.root"} {
+		v[name] = base
+	}
+	f.readAssignments(f.Files.Join(conf, "catalina.properties"), v)
+	f.readAssignments(f.Files.Join(base, "bin", "setenv.sh"), v)
+	return v
 }
 
 func (f *finder) isTomcat(base string) bool {
