@@ -74,6 +74,10 @@ func (s *Store) FindShortRetention() error {
 	if found == nil || found.period == 0 {
 		return nil
 	}
+	if found.evictionFlag != "" {
+		return fmt.Errorf("%s deletes events before their time when its disk fills: start it without %s",
+			found.evictingEngine, found.evictionFlag)
+	}
 	// One period applies to all classes, so it must suit the most demanding.
 	longest := s.clients[0].class
 	for _, c := range s.clients {
@@ -91,14 +95,8 @@ func (s *Store) FindShortRetention() error {
 
 // FindRetentionDoubt returns an error if the cluster at Config.URL may delete events too early.
 func (s *Store) FindRetentionDoubt() error {
-	switch found := s.clusterRetention.Load(); {
-	case found == nil:
-		return nil
-	case found.err != nil:
+	if found := s.clusterRetention.Load(); found != nil && found.err != nil {
 		return fmt.Errorf("it is not known how long the store keeps events: %w", found.err)
-	case found.evictionFlag != "":
-		return fmt.Errorf("%s deletes events before their time when its disk fills: start it without %s",
-			found.evictingEngine, found.evictionFlag)
 	}
 	return nil
 }

@@ -54,6 +54,16 @@ func TestRetentionIsReadAsTheEngineReadsIt(t *testing.T) {
 	}
 }
 
+func TestDeletingByDiskUsageIsAShortRetention(t *testing.T) {
+	for _, flag := range []string{`-retention.maxDiskSpaceUsageBytes="100GiB"`, `-retention.maxDiskUsagePercent="80"`} {
+		s := askCluster(t, serveFlags(t, http.StatusOK, `-retentionPeriod="2y"`, flag))
+		name, _, _ := strings.Cut(flag, "=")
+		if got := fmt.Sprint(s.FindShortRetention()); !strings.HasSuffix(got, "without "+name) {
+			t.Errorf("FindShortRetention() = %s, want it to name %s", got, name)
+		}
+	}
+}
+
 func TestDoubtsAboutRetentionAreReported(t *testing.T) {
 	const long = `-retentionPeriod="2y"`
 	for _, c := range []struct {
@@ -61,8 +71,6 @@ func TestDoubtsAboutRetentionAreReported(t *testing.T) {
 		line   string
 		want   string
 	}{
-		{http.StatusOK, `-retention.maxDiskSpaceUsageBytes="100GiB"`, "without -retention.maxDiskSpaceUsageBytes"},
-		{http.StatusOK, `-retention.maxDiskUsagePercent="80"`, "without -retention.maxDiskUsagePercent"},
 		{http.StatusOK, `-retention.maxDiskSpaceUsageBytes="0KB"`, "<nil>"},
 		{http.StatusOK, `-retention.maxDiskUsagePercent="0"`, "<nil>"},
 		{http.StatusOK, `-auth.config="auth.yml"`, "answered by a proxy"},
