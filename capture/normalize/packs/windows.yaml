@@ -23,10 +23,10 @@ by:
     4697|7045|4698|4699|4700|4701|4702|4719: {event.category: =configuration}
     4656|4657|4658|4660|4663|4670|5140|5145: {event.category: =file}
     5156|5157|5158|5152: {event.category: =network}
-    1|5|8|10|25: {event.category: [winlog.provider_name process]}
-    3|22: {event.category: [winlog.provider_name network]}
-    2|11|15|23|26: {event.category: [winlog.provider_name file]}
-    12|13|14: {event.category: [winlog.provider_name registry]}
+    1|5|8|10|25: {event.category: [winlog.provider_name process, winlog.channel process]}
+    3|22: {event.category: [winlog.provider_name network, winlog.channel network]}
+    2|11|15|23|26: {event.category: [winlog.provider_name file, winlog.channel file]}
+    12|13|14: {event.category: [winlog.provider_name registry, winlog.channel registry]}
 tables:
   status: {"0x0|0": success, "*": failure}
   # The long codes are NTSTATUS values, and the short ones are Kerberos errors.
