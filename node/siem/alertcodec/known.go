@@ -31,6 +31,8 @@ type Known struct {
 	// private addresses. An address counts as inside the site (isInside) if it is in that network, or belongs to one of
 	// the assets, units or zones.
 	Home func(netip.Addr) bool
+	// HasDefaultHome reports whether nobody has declared the home network, so that it may lack public addresses.
+	HasDefaultHome func() bool
 }
 
 // Label returns a copy of the alert with added metadata. It adds the roles, which say which end is the attacker and

@@ -3,6 +3,7 @@ package alertcodec_test
 import (
 	"bytes"
 	"net/netip"
+	"slices"
 	"testing"
 	"time"
 
@@ -46,6 +47,22 @@ func TestAlertNamesItsOwnEnd(t *testing.T) {
 		}
 		if len(a.Metadata) != 1 {
 			t.Errorf("the rule's metadata was changed: %v", a.Metadata)
+		}
+	}
+}
+
+func TestAPublicVictimIsTheSitesOwnUntilItDeclaresItsNetworks(t *testing.T) {
+	for _, c := range []struct {
+		attacker             string
+		hasDefaultHome, want bool
+	}{{"45.77.31.45:40000", true, true}, {"45.77.31.45:40000", false, false}, {"10.0.0.7:40000", true, false}} {
+		known := alertcodec.Known{HasDefaultHome: func() bool { return c.hasDefaultHome }}
+		labelled := known.Label(&alert.Alert{
+			Detector: alert.Signature, FlowID: 7, Target: alert.SideDestination,
+			Src: netip.MustParseAddrPort(c.attacker), Dst: netip.MustParseAddrPort("59.255.8.12:80"),
+		})
+		if got := slices.Contains(labelled.Metadata["fengsui_inside"], alert.SideDestination.String()); got != c.want {
+			t.Errorf("%+v: the victim is inside: %t", c, got)
 		}
 	}
 }

@@ -64,7 +64,8 @@ type Addresses struct {
 	seen   *asset.Seen
 	file   string // the path at which seen is saved
 
-	homeNet atomic.Pointer[func(netip.Addr) bool] // see InHomeNet and SetHome
+	homeNet        atomic.Pointer[func(netip.Addr) bool] // see InHomeNet and SetHome
+	hasDefaultHome atomic.Bool
 }
 
 const firstSeenFile = "addresses" // the time at which each address was first seen
@@ -169,8 +170,12 @@ func (ad *Addresses) SetHome(homeNet string, vars map[string]string) error {
 		inside = netip.Addr.IsPrivate
 	}
 	ad.homeNet.Store(&inside)
+	ad.hasDefaultHome.Store(homeNet == config.Default().HomeNet)
 	return nil
 }
+
+// HasDefaultHome reports whether the home network is the one that a node has until somebody declares it.
+func (ad *Addresses) HasDefaultHome() bool { return ad.hasDefaultHome.Load() }
 
 // InHomeNet reports whether an address is in the home network.
 func (ad *Addresses) InHomeNet(a netip.Addr) bool { return (*ad.homeNet.Load())(a) }

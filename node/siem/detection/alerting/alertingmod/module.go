@@ -59,6 +59,7 @@ func (m *Module) open(h *module.Host) error {
 		AggregatesMax:     h.Limits.Value(limits.FoldedAlerts),
 		Known: alertcodec.Known{
 			Assets: m.enrich.Assets, Zones: m.enrich.Zones, Relays: m.enrich.Relays, Home: m.enrich.BelongsToSite,
+			HasDefaultHome: m.enrich.HasDefaultHome,
 		},
 		Admit:  m.detection.DeviceDetector.Admit,
 		Mask:   m.masking.MaskAlertWithoutEvent,
