@@ -263,7 +263,7 @@ func TestARestoreBringsBackWhatTheManualSays(t *testing.T) {
 	l.prints("anew", "site list", `44010699 .*revoked`)
 	l.prints("anew", "user list", `chen .*stopped`)
 	// The events since the backup are lost, so a search of that time must not say that there were none.
-	l.prints("anew", "query --in events --json source.ip:10.6.9.9", `"status":"partial".*"gaps":\[\{"store":"events"`)
+	l.prints("anew", "query --in events --partial --json source.ip:10.6.9.9", `"status":"partial".*"gaps":\[\{"store":"events"`)
 	l.until(func() []string {
 		answer, err := (&http.Client{Timeout: restorePatience}).Get("http://127.6.0.2:" + l.port + "/healthz")
 		if err != nil {

@@ -49,8 +49,11 @@ func New(format string, w io.Writer) (Writer, error) {
 	return nil, fmt.Errorf("there is no format %q: want %s", format, strings.Join(Formats(), ", "))
 }
 
-// NewForExcel returns a Writer of CSV for spreadsheets, with a byte order mark and with event times in Beijing time.
-func NewForExcel(w io.Writer) Writer { return &tableWriter{out: &excelRows{w: w}} }
+// NewForExcel returns a Writer of CSV for spreadsheets, with a byte order mark and with times in Beijing time. nameColumn
+// returns the heading for a field.
+func NewForExcel(w io.Writer, nameColumn func(field string) string) Writer {
+	return &tableWriter{out: &excelRows{w: w, nameColumn: nameColumn}}
+}
 
 // jsonLinesWriter writes one JSON object per line, with sorted fields.
 type jsonLinesWriter struct {
@@ -171,45 +174,77 @@ func (c *csvRows) end() error {
 	return c.w.Error()
 }
 
-// excelRows writes the CSV of NewForExcel.
+// excelRows writes the CSV of NewForExcel. It holds the first rows back, so that a short file has no empty column.
 type excelRows struct {
-	w           io.Writer
-	out         *spreadsheet.CSVWriter
-	timeColumns []int // indexes of the columns that hold times
+	w          io.Writer
+	nameColumn func(field string) string
+	columns    []string
+	held       [][]string
+	out        *spreadsheet.CSVWriter // nil while rows are held back
 }
 
-func isTimeField(field string) bool {
-	if name, known := event.Lookup(field); known {
-		if kind, _ := name.Type(); kind == event.TypeTime {
-			return true
-		}
-	}
-	return field == timestampField || field == "_time"
+const maxHeldRows = 5000
+
+func (r *excelRows) begin(columns []string) error {
+	r.columns = columns
+	return nil
 }
 
-func (r *excelRows) begin(columns []string) (err error) {
-	for i, name := range columns {
-		if isTimeField(name) {
-			r.timeColumns = append(r.timeColumns, i)
+func (r *excelRows) row(cells []string) error {
+	for i, cell := range cells {
+		if t, err := time.Parse(time.RFC3339, cell); err == nil && r.columns[i] != event.EventOriginal.String() {
+			cells[i] = spreadsheet.Timestamp(t)
 		}
 	}
+	if r.out != nil {
+		return r.out.Write(cells)
+	}
+	r.held = append(r.held, cells)
+	if len(r.held) > maxHeldRows {
+		return r.writeHeldRows()
+	}
+	return nil
+}
+
+func (r *excelRows) writeHeldRows() (err error) {
 	r.out, err = spreadsheet.NewCSVWriter(r.w)
 	if err != nil {
 		return err
 	}
-	return r.out.Write(columns)
-}
-
-func (r *excelRows) row(cells []string) error {
-	for _, i := range r.timeColumns {
-		if t, err := time.Parse(time.RFC3339, cells[i]); err == nil {
-			cells[i] = spreadsheet.Timestamp(t)
+	var headings []string
+	for _, field := range r.columns {
+		headings = append(headings, r.nameColumn(field))
+	}
+	for _, cells := range append([][]string{headings}, r.held...) {
+		if err := r.out.Write(cells); err != nil {
+			return err
 		}
 	}
-	return r.out.Write(cells)
+	r.held = nil
+	return nil
 }
 
-func (r *excelRows) end() error { return r.out.Flush() }
+func (r *excelRows) dropEmptyColumns() {
+	for column := len(r.columns) - 1; column >= 0; column-- {
+		if slices.ContainsFunc(r.held, func(cells []string) bool { return cells[column] != "" }) {
+			continue
+		}
+		r.columns = slices.Delete(r.columns, column, column+1)
+		for i := range r.held {
+			r.held[i] = slices.Delete(r.held[i], column, column+1)
+		}
+	}
+}
+
+func (r *excelRows) end() error {
+	if r.out == nil {
+		r.dropEmptyColumns()
+		if err := r.writeHeldRows(); err != nil {
+			return err
+		}
+	}
+	return r.out.Flush()
+}
 
 // parquetRows writes every column as an optional string. A field that an event lacks is null.
 type parquetRows struct {

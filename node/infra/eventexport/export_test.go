@@ -2,8 +2,10 @@ package eventexport
 
 import (
 	"bytes"
+	"errors"
 	"io"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/parquet-go/parquet-go"
@@ -84,5 +86,22 @@ func TestNamesAreNoFormulas(t *testing.T) {
 	}
 	if err := w.Close(); err != nil || b.String() != "'=1+1,@timestamp,other\nx,y,\n" {
 		t.Errorf("%q, %v", &b, err)
+	}
+}
+
+func TestASpreadsheetHasHeadingsOneZoneAndNoEmptyColumn(t *testing.T) {
+	const at = "2027-01-09T02:10:50Z"
+	row := map[string]string{"@timestamp": at, "sql.created": at, "rule.id": ""}
+	nameColumn := func(field string) string { return strings.Replace(field, "@timestamp", "时间", 1) }
+	for rows, want := range map[int]string{1: "时间,sql.created", maxHeldRows + 2: "时间,rule.id,sql.created,other"} {
+		var out strings.Builder
+		w := NewForExcel(&out, nameColumn)
+		if err := errors.Join(w.Write(slices.Repeat([]map[string]string{row}, rows)), w.Close()); err != nil {
+			t.Fatal(err)
+		}
+		headings, _, _ := strings.Cut(strings.TrimPrefix(out.String(), "\ufeff"), "\n")
+		if times := strings.Count(out.String(), "10:10:50"); strings.TrimSpace(headings) != want || times != 2*rows {
+			t.Errorf("got the headings %q and %d Beijing times, want %q and %d", headings, times, want, 2*rows)
+		}
 	}
 }

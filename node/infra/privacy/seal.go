@@ -1,6 +1,7 @@
 package privacy
 
 import (
+	"bytes"
 	"crypto/sha256"
 	"encoding/base32"
 	"encoding/hex"
@@ -104,6 +105,23 @@ func (s *Seals) SealText(text []byte) []byte {
 	transforms := s.transforms(s.transformForKey(newestKey))
 	transforms.isForStore = false // no search has to find the text again
 	return NewMasker(transforms).Text(nil, noField, text)
+}
+
+// ForReading returns Transforms that encrypt the secrets which a stored text has in clear, because an earlier release
+// did not recognise them. It returns nil if the store keeps secrets in clear.
+func (s *Seals) ForReading() *Transforms {
+	if s == nil || !s.sealedKinds[Credential] {
+		return nil
+	}
+	seal := s.transformForKey(newestKey)(Credential)
+	out := &Transforms{active: true}
+	out.kinds[Credential] = func(dst, value []byte) []byte {
+		if bytes.Contains(value, []byte(sealedPrefix[1:])) { // a pattern may leave out the bracket
+			return append(dst, value...)
+		}
+		return seal(dst, value)
+	}
+	return out
 }
 
 // KeyDigest returns a digest in hexadecimal that is as long as the given one, and that only this site can compute.

@@ -188,10 +188,10 @@ func (m *mixedTree) checkExports() {
 		m.pass(time.Second)
 	}
 	m.until("the alerts at the province", func() error { return p.holds(ordinaryCounty) })
-	total := strings.TrimSpace(p.wantOutput("query", "* --scope subtree --count").stdout)
+	total := strings.TrimSpace(p.wantOutput("query", "* --scope subtree --count --partial").stdout)
 
 	const copied = "only what " + offlineCounty + " " + oneWayCounty + " " + weeklyCounty + " had delivered"
-	export := p.runCommand("query", "* --scope subtree --all --format jsonl --deadline 20s", "")
+	export := p.runCommand("query", "* --scope subtree --all --format jsonl --deadline 20s --partial", "")
 	healthWants(m.t, "the export's warning", export.stderr, copied)
 	sites := map[string]bool{}
 	rows := 0
@@ -205,7 +205,7 @@ func (m *mixedTree) checkExports() {
 		m.t.Errorf("the export has %d rows of %v and ends with %v, want %s rows of all counties", rows, sites, export.err, total)
 	}
 
-	strict := p.runCommand("query", "* --scope "+oneWayCounty+" --all --format csv --strict", "")
+	strict := p.runCommand("query", "* --scope "+oneWayCounty+" --all --format csv", "")
 	records, err := csv.NewReader(strings.NewReader(strict.stdout)).ReadAll()
 	if err != nil || len(records) < 2 || strict.err == nil {
 		m.t.Errorf("a strict export has %d records (%v) and ends with %v, want its rows and an error", len(records), err, strict.err)

@@ -6,6 +6,7 @@ import (
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"fmt"
+	"log/slog"
 	"math/big"
 	"net/netip"
 	"slices"
@@ -17,6 +18,8 @@ import (
 	"fengsui/capture/flow"
 	"fengsui/capture/packettest"
 	"fengsui/capture/pipeline"
+	"fengsui/node/config"
+	"fengsui/node/siem/enrich"
 )
 
 // trafficWriter builds packets, and collects the events that the sensor's parsers make of them.
@@ -105,6 +108,37 @@ func (w *trafficWriter) addTLS(t *testing.T, client, server, name, subject, issu
 }
 
 // buildTraffic returns an office's ordinary traffic, and one planted case for each hunt.
+func TestHuntsTakePublicHomeAddressesForInside(t *testing.T) {
+	cfg := config.Default()
+	cfg.Data = t.TempDir()
+	cfg.HomeNet = "[10.0.0.0/8,59.255.0.0/16]"
+	addresses, err := enrich.Open(cfg, slog.New(slog.DiscardHandler))
+	check(t, err)
+	var traffic event.Batch
+	for _, ends := range [][2]string{
+		{"10.0.0.66", "203.0.113.10"},
+		{"59.255.8.12", "203.0.113.10"},
+		{"10.0.0.67", "59.255.8.13"},
+		{"59.254.0.1", "59.255.8.13"},
+		{"59.254.0.2", "203.0.113.10"},
+	} {
+		var e event.Event
+		e.Reset(event.KindFlow, testEnd.Add(-time.Hour))
+		e.Addr(event.SourceIP, netip.MustParseAddr(ends[0]))
+		e.Addr(event.DestinationIP, netip.MustParseAddr(ends[1]))
+		e.Str(event.NetworkTransport, "tcp")
+		e.Uint(event.DestinationPort, 4444)
+		e.Uint(event.DestinationPackets, 9)
+		addresses.TagTraffic(&e)
+		traffic.Add(&e)
+	}
+	got, err := startRunner(t, &traffic, buildLogs(t)).RunHunt(t.Context(), "rare-ports", Window{Until: testEnd})
+	check(t, err)
+	if rows := fmt.Sprint(valuesOf(got.Result.Rows)); rows != "[[4444 2 1 2]]" {
+		t.Errorf("got %s, want the port 4444 with 2 sources, 1 destination and 2 connections", rows)
+	}
+}
+
 func buildTraffic(t *testing.T) *event.Batch {
 	t.Helper()
 	w := &trafficWriter{capture: packettest.NewCapture()}

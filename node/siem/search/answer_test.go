@@ -242,7 +242,7 @@ func TestFiguresOfEvents(t *testing.T) {
 		!slices.Equal(groups, []string{`{"n":"667","user.name":"root"}`, `{"n":"333","user.name":"guest"}`}) {
 		t.Errorf("a query that computes: %v, %v", groups, err)
 	}
-	for limit, want := range map[uint32]uint64{5: 5, 0: 1000} {
+	for limit, want := range map[uint32]uint64{5: 1000, 0: 1000} {
 		if n, _, err := s.Search(t.Context(), logsOf("* | fields user.name", limit), func(*wire.Row) bool {
 			return true
 		}); err != nil || n != want {

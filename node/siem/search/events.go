@@ -101,7 +101,10 @@ func (s *Site) newEventSearch(
 	if masking == nil {
 		storeQuery.HiddenFields = columns(q.GetHidden())
 	}
-	return &eventSearch{site: s, ctx: ctx, class: c, q: q, parsed: parsed, storeQuery: storeQuery, masking: masking}, nil
+	return &eventSearch{
+		site: s, ctx: ctx, class: c, q: q, parsed: parsed, storeQuery: storeQuery,
+		masking: masking, secrets: s.secretsFor(q),
+	}, nil
 }
 
 // eventSearch holds the state of one query to the event store.
@@ -114,6 +117,7 @@ type eventSearch struct {
 	storeQuery victorialogs.Query
 	emit       func(*wire.Row) bool
 	masking    *privacy.Transforms // masking rules for a query from another site; nil: no masking
+	secrets    *privacy.Transforms // see Site.secretsFor
 }
 
 // runPiped runs a query with pipes in this node's engine alone, which computes the whole result. Queries that span
@@ -126,11 +130,15 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 		return 0, nil, wire.Refuse(wire.CodeQuery,
 			"what stands behind \"|\" is computed by one site alone: ask site by site, or for a count, top or histogram")
 	}
+	s.storeQuery.Query = logsql.DropEmptyRows(s.storeQuery.Query)
 	if s.q.GetLimit() == 0 {
 		n, err = s.site.Store.Count(s.ctx, s.class, s.storeQuery)
 		return n, nil, err
 	}
-	s.storeQuery.Limit = int(s.q.GetLimit()) // otherwise a query such as "* | fields x" would read the whole store
+	// Without a limit, a query such as "* | fields x" would return the whole store. One more row shows that it is cut.
+	s.storeQuery.Limit = int(s.q.GetLimit()) + 1
+	_, planErr := logsql.PlanRows(s.parsed.Text)
+	isOrderedByPipes := planErr != nil
 	// Once emit has returned false, the remaining rows are only counted.
 	wantsMore := true
 	err = s.site.Store.Query(s.ctx, s.class, s.storeQuery, func(r victorialogs.Row) error {
@@ -139,17 +147,22 @@ func (s *eventSearch) runPiped() (n uint64, _ *wire.Aggregates, err error) {
 		// apart from the rows that another node of the site computes.
 		id := rowID(s.site.Node, ^n)
 		n++
-		if wantsMore {
-			wantsMore = s.emit(&wire.Row{
-				Origin:  s.site.Records.Site().String(),
-				Id:      id,
-				Type:    TypeGroup,
-				Payload: encodeRow(r),
-			})
+		if !wantsMore || n > uint64(s.q.GetLimit()) {
+			return nil
 		}
+		row := &wire.Row{Origin: s.site.Records.Site().String(), Id: id, Type: TypeGroup, Payload: encodeRow(s.maskRow(r))}
+		// The time lets the merge choose the newest rows of all nodes.
+		if at, err := time.Parse(time.RFC3339Nano, r.Get("_time")); err == nil && !isOrderedByPipes {
+			row.At = max(at.UnixNano(), 0)
+		}
+		wantsMore = s.emit(row)
 		return nil
 	})
-	return n, nil, err
+	if err != nil || n <= uint64(s.q.GetLimit()) {
+		return n, nil, err
+	}
+	total, err := s.site.Store.Count(s.ctx, s.class, s.storeQuery)
+	return max(n, total), nil, err
 }
 
 // withoutStream is a pipe that removes the _stream field, which is never shown. Requesting that field could lose rows.
@@ -335,7 +348,7 @@ func (s *eventSearch) listValues(aggregation *wire.Figure) (uint64, *wire.Aggreg
 		return 0, nil, err
 	}
 	counts := make(map[string]uint64, len(list.Values))
-	mask := groupMasker(s.masking)
+	mask := s.site.groupMasker(s.q)
 	for _, m := range list.Values {
 		if mask != nil {
 			m.Value, _ = mask(aggregation.GetField(), m.Value)

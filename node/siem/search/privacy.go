@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 	"time"
@@ -147,9 +148,22 @@ func (s *Site) storesMaskedValuesInClear(masking *privacy.Transforms) bool {
 // sealedPrefix begins an encrypted value. Each site has its own key, so equal values differ between sites.
 const sealedPrefix = "<sealed_"
 
-// groupMasker returns the function that prepares a value of a group for leaving the site. Encrypted parts stay
+// secretsFor returns what keeps the secrets that were stored in clear from a caller who may not see raw data, or nil.
+func (s *Site) secretsFor(q *wire.Query) *privacy.Transforms {
+	if len(q.GetHidden()) == 0 {
+		return nil
+	}
+	return s.Seals.ForReading()
+}
+
+// groupMasker returns the function that prepares a value of a group for the caller of q. Encrypted parts stay
 // encrypted, because masking them needs the other fields of their event.
-func groupMasker(masking *privacy.Transforms) func(field, value string) (string, bool) {
+func (s *Site) groupMasker(q *wire.Query) func(field, value string) (string, bool) {
+	masking := s.maskingFor(q)
+	isLeaving := masking != nil
+	if !isLeaving {
+		masking = s.secretsFor(q)
+	}
 	if masking == nil {
 		return nil
 	}
@@ -159,7 +173,7 @@ func groupMasker(masking *privacy.Transforms) func(field, value string) (string,
 		if !kept {
 			return "", true
 		}
-		return masked, masked != value || strings.Contains(value, sealedPrefix)
+		return masked, isLeaving && (masked != value || strings.Contains(value, sealedPrefix))
 	}
 }
 
@@ -191,13 +205,14 @@ func (r privacyRow) Name(i int) string {
 	return r[i].Name
 }
 
-// maskRow prepares a row for leaving the site. It decrypts the encrypted values, and then masks them according to the
-// site's rules.
+// maskRow prepares a row for the caller. For another site, it decrypts the encrypted values, and then masks them
+// according to the site's rules.
 func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
-	if s.masking == nil {
+	masking := cmp.Or(s.masking, s.secrets)
+	if masking == nil {
 		return r
 	}
-	if seals := s.site.Seals; seals != nil {
+	if seals := s.site.Seals; seals != nil && s.masking != nil {
 		if len(s.q.GetHidden()) > 0 {
 			// A caller with hidden fields may not see raw data either, such as passwords and excerpts.
 			seals = seals.WithoutRaw()
@@ -207,7 +222,7 @@ func (s *eventSearch) maskRow(r victorialogs.Row) victorialogs.Row {
 		}
 	}
 	// masked returns the masked text of column i, and false if the column must be left out.
-	masked := privacy.NewMasker(s.masking).MaskRow(privacyRow(r))
+	masked := privacy.NewMasker(masking).MaskRow(privacyRow(r))
 	out := r[:0:0]
 	for i := range r {
 		if text, ok := masked(i); ok && !slices.Contains(s.q.GetHidden(), r[i].Name) {

@@ -7,6 +7,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"hash/crc64"
 	"slices"
 
 	"fengsui/capture/event"
@@ -300,17 +301,15 @@ func stepStart(at int64, aggregation *wire.Figure) int64 {
 
 var _ query.Searcher = (*Site)(nil)
 
-// rowID returns the ID of an event's row: the inverted sequence number, followed by the start of the node's name. Rows
+// rowID returns the ID of an event's row: the inverted sequence number, followed by the node's name or its digest. Rows
 // with equal timestamps are ordered by ID, so the inversion puts the newest first.
 func rowID(node string, sequence uint64) []byte {
 	id := make([]byte, wire.IDBytes)
 	binary.BigEndian.PutUint64(id, ^sequence)
-	copy(id[8:], nodeName(node))
-	return id
-}
-
-// nodeName returns the node part of "site/node", which distinguishes the nodes of one site.
-func nodeName(node string) []byte {
 	_, name, _ := bytes.Cut([]byte(node), []byte("/"))
-	return name
+	// Names such as fengsui-1 and fengsui-2 begin alike, and the merge drops rows with equal IDs.
+	if copy(id[8:], name) < len(name) {
+		binary.BigEndian.PutUint64(id[8:], crc64.Checksum(name, crc64.MakeTable(crc64.ISO)))
+	}
+	return id
 }

@@ -73,6 +73,9 @@ func ApplyLimit(q *wire.Query, answer *query.Answer) {
 	if limit, err := logsql.PlanRows(logsql.ExpandFor(q.GetStore(), q.GetExpr()).Text); err == nil && limit > 0 {
 		answer.Rows = answer.Rows[:min(len(answer.Rows), limit)]
 		answer.Matched = min(answer.Matched, uint64(limit))
+		for _, site := range answer.Sites {
+			site.Matched = min(site.Matched, uint64(limit))
+		}
 	}
 }
 
@@ -186,7 +189,7 @@ func (g *groupSearch) collectStore(ctx context.Context, store string, q *wire.Qu
 		storeQuery.Query = logsql.JoinPipes(storeQuery.Query, g.withStorePipe(q, store, pipes))
 		return g.site.Store.Query(ctx, search.class, storeQuery, func(r victorialogs.Row) error { return yield(r) })
 	}
-	return g.table.Collect(groups.Source{Run: run, Mask: groupMasker(search.masking)})
+	return g.table.Collect(groups.Source{Run: run, Mask: g.site.groupMasker(q)})
 }
 
 // withoutPipes returns a copy of q that has only the filter of its expression.
@@ -244,6 +247,6 @@ func (g *groupSearch) collectLedger(ctx context.Context, q *wire.Query, ledger l
 		})
 		return cmp.Or(err, yieldErr)
 	}
-	n, err := g.table.Collect(groups.Source{Run: run, Mask: groupMasker(g.site.maskingFor(q))})
+	n, err := g.table.Collect(groups.Source{Run: run, Mask: g.site.groupMasker(q)})
 	return n, cmp.Or(err, searchErr)
 }

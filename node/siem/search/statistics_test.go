@@ -31,6 +31,7 @@ func TestTreeEqualsOneSite(t *testing.T) {
 	t.Run("long search", tree.testLongSearch)
 	t.Run("pipes on two nodes", tree.testPipesOnTwoNodes)
 	t.Run("masking", tree.testMasking)
+	t.Run("secrets stored in clear", tree.testSecretsStoredInClear)
 	t.Run("overflow", tree.testOverflow)
 	t.Run("rare here, common there", tree.testRareElsewhereCommon)
 }
@@ -272,6 +273,39 @@ func (tree *testTree) testMasking(t *testing.T) {
 	_, _, answer := tree.askStatistics(t, Logs, "event.dataset:=sshd | extract 'on <x> ' | stats by (x) count() if (bad)")
 	if s := statusOf(answer, county); s.Completeness != wire.Answered {
 		t.Errorf("with encryption: %v", s)
+	}
+}
+
+func (tree *testTree) testSecretsStoredInClear(t *testing.T) {
+	sealer, err := gmcrypto.NewSealer(make([]byte, gmcrypto.DataKeySize))
+	must(t, err)
+	site := tree.sites[province]
+	site.Seals = privacy.NewSeals(sealer, []privacy.Kind{privacy.Credential, privacy.Phone})
+	defer func() { site.Seals = nil }()
+	const line = "call 13812345678: mysql -uroot -pWinter2027x; curl 'http://a/?password=Spring2027y&b=1' 初始密码为 Abc@2027x"
+	sealed := string(site.Seals.SealText([]byte(line)))
+	tree.insert(t, 2, func(e *event.Event, i int) (identity.Site, string) {
+		e.Reset([]string{"old", "new"}[i], tree.start)
+		e.Str(event.Message, []string{line, sealed}[i])
+		return province, Logs
+	})
+	for _, pipes := range []string{"", " | fields _msg", " | stats by (_msg) count()"} {
+		for _, store := range []string{Logs, All} {
+			for kind, want := range map[string]string{"old": "call 13812345678: mysql -uroot -p<sealed_", "new": sealed} {
+				q := subtreeQuery(store, "event.dataset:="+kind+pipes)
+				q.Subtree = false
+				q.Hidden = privacy.RawFields()
+				answer, err := askSite(t, tree.hubs[province], q)
+				if store == All && pipes == " | fields _msg" { // it is refused
+					continue
+				}
+				must(t, err)
+				got := decodeRows(t, answer.Rows)[0]["message"]
+				if !strings.HasPrefix(got, want) || strings.Contains(got, "2027x") || strings.Contains(got, "2027y") {
+					t.Errorf("%s in %s: got %s, want %s and no secret", q.Expr, store, got, want)
+				}
+			}
+		}
 	}
 }
 

@@ -70,7 +70,7 @@ type tally struct {
 }
 
 func (n *node) tally(word, function string) (found tally, err error) {
-	out, err := n.cli("query", word+" | stats "+function+" lines", "--in", "logs", "--scope", "site", "--json")
+	out, err := n.cli("query", word+" | stats "+function+" lines", "--in", "logs", "--scope", "site", "--json", "--partial")
 	var r struct {
 		Complete bool
 		Events   []map[string]string

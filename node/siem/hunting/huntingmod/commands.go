@@ -10,11 +10,12 @@ import (
 
 	"fengsui/analyze/document/uservalue"
 	"fengsui/node/api"
+	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/hunting"
 )
 
-const windowUsage = "[--since 24h] [--until TIME] [--scope site|subtree|SITE] [--deadline 10s] [--json]"
+const windowUsage = "[--since 24h] [--until TIME] [--scope site|subtree|SITE] [--deadline 10s] [--partial] [--json]"
 
 // windowFlags holds the flags that choose the time and the sites.
 type windowFlags struct {
@@ -22,6 +23,7 @@ type windowFlags struct {
 	since, until *time.Time
 	scope        *string
 	deadline     *time.Duration
+	partial      *bool
 }
 
 func newWindowFlags(e command.Env) *windowFlags {
@@ -30,7 +32,19 @@ func newWindowFlags(e command.Env) *windowFlags {
 	f.until = f.Time("until", uservalue.PastTime, "older than this")
 	f.scope = f.String("scope", "site", "site, subtree, or the code of a site below")
 	f.deadline = f.Duration("deadline", 10*time.Second, "when to answer with what there is")
+	f.partial = f.Bool("partial", false, "accept an answer that lacks sites or periods")
 	return f
+}
+
+// checkComplete returns an error if a program, which does not see the notes, would take a part for the whole.
+func (f *windowFlags) checkComplete(r *hunting.Result) error {
+	if r == nil || *f.partial || terminal.IsTerminal(f.Env.Stdout) {
+		return nil
+	}
+	if slices.ContainsFunc(r.Answer.Sites, func(s api.SiteAnswer) bool { return s.Status != "answered" }) {
+		return api.Problemf(api.CodeIncomplete, "--partial accepts that", "not every site has answered in full")
+	}
+	return nil
 }
 
 // parse reads the arguments, which are one name and the flags, and connects to the node.
@@ -88,9 +102,11 @@ The explanation goes to standard error, with the sites that did not answer or ha
 				return err
 			}
 			if *f.JSON {
-				return command.PrintJSON(e.Stdout, result)
+				err = command.PrintJSON(e.Stdout, result)
+			} else {
+				err = printHunt(e, &result)
 			}
-			return printHunt(e, &result)
+			return cmp.Or(err, f.checkComplete(&result.Result))
 		},
 	}
 }
@@ -176,6 +192,9 @@ If a panel fails, the others are still printed, and the exit code is 1.
 			hasFailed := func(r hunting.PanelResult) bool { return r.Error != "" }
 			if err == nil && slices.ContainsFunc(result.Results, hasFailed) {
 				return errors.New("some charts could not be computed")
+			}
+			for _, panel := range result.Results {
+				err = cmp.Or(err, f.checkComplete(panel.Result))
 			}
 			return err
 		},

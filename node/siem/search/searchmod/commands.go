@@ -28,26 +28,28 @@ func queryCommand() command.Command {
 	return command.Command{
 		Name: "query",
 		Args: "QUERY [--in alerts|events|logs|all] [--scope site|subtree|SITE] " +
-			"[--count | --top FIELD | --rare FIELD | --each 1h] [--strict] [--format csv|jsonl|parquet | --json]",
+			"[--count | --top FIELD | --rare FIELD | --each 1h] [--strict | --partial] [--format csv|jsonl|parquet | --json]",
 		Summary: "search alerts, flows and logs of this site and those below it, and see who answered",
 		Help: `QUERY is LogsQL: a word is searched for everywhere, 'source.ip:=10.0.0.7 destination.port:>1024' in fields (docs/fields.md lists them),
 '*' matches all. docs/en/search.md explains it with examples. Comparisons such as 'severity=1 src_ip=10.0.0.0/8' may be mixed in.
 --explain shows how the query was read, as an empty result does by itself.
---in chooses what is searched: alerts, events (flows, transactions, files), logs, or all three together.
+--in chooses what is searched: alerts, events (flows, transactions, files), logs, or all three together. Without it, a table
+shows all three if no alert matches. Other output has only alerts.
 
 Rows go to standard output, the newest first. Which sites answered, were late or were offline goes to standard error (with --json both are in one
 object; -o prints the rows). Instead of rows, --count gives their number, --top the most frequent values of a field,
 --rare the least frequent ones, and --each the number per time interval. A query of one store of this site may continue after "|" with any
 computation. The pipes stats, top and uniq also work across sites and stores; notes on standard error say what is approximate.
 --format writes rows for other programs (with --all, every page), with personal data masked
-by the site's rules for exports. Add --excel to a CSV that a spreadsheet will open: it gets a byte order mark and Beijing time.
+by the site's rules for exports. Add --excel to a CSV that a spreadsheet will open: it gets a byte order mark,
+Chinese headings and Beijing time.
 
 Passwords, names, telephone numbers and the like are encrypted and shown as "<sealed_…>"; equal values look the same. --clear decrypts them, if you
 have the permission and give --reason. --saved NAME runs a saved search (fengsui search save). --limit is the number of rows (100) or values (10), and
 --zone the time zone to show (default: Beijing time).
 
 For a site that is offline, late or restored, its alerts are taken from the copy that this site holds, and the list of sites says so. A partial
-answer has exit code 0; with --strict it is printed, and the exit code is 1.
+answer is printed, and the exit code is 1 unless the output goes to a terminal. --strict gives 1 there too, and --partial never.
 
 With --defer 24h the query stays open that long for offline sites, and their answers are added (fengsui deferred show).
 
@@ -67,7 +69,8 @@ type queryFlags struct {
 	reason, saved                       *string
 	deadline, step, deferFor            *time.Duration
 	limit                               *int
-	count, all, decrypt, strict, excel  *bool
+	count, all, decrypt, excel          *bool
+	strict, partial                     *bool
 }
 
 func newQueryFlags(e command.Env) *queryFlags {
@@ -82,6 +85,7 @@ func newQueryFlags(e command.Env) *queryFlags {
 	f.limit = f.Int("limit", 0, "rows at most (100), or values (10)")
 	f.count = f.Bool("count", false, "only how many match")
 	f.strict = f.Bool("strict", false, "fail unless every site answers in full")
+	f.partial = f.Bool("partial", false, "accept an answer that lacks sites or periods")
 	f.top = f.String("top", "", "the most frequent values of this field")
 	f.rare = f.String("rare", "", "the least frequent values of this field")
 	f.step = f.Duration("each", 0, "how many match in each step of time")
@@ -144,6 +148,8 @@ func (f *queryFlags) request() (r api.QueryRequest, zone *time.Location, err err
 		return r, nil, command.Usagef("--defer goes with neither --format nor --clear")
 	case *f.deferFor != 0 && *f.strict:
 		return r, nil, command.Usagef("--strict does not go with --defer")
+	case *f.partial && *f.strict:
+		return r, nil, command.Usagef("--strict does not go with --partial")
 	case *f.all && *f.format == "":
 		return r, nil, command.Usagef("--all goes with --format")
 	case *f.decrypt && (*f.reason == "" || r.Store == "alerts"):
@@ -215,25 +221,35 @@ func runQuery(ctx context.Context, e command.Env, args []string) error {
 	if err == nil && e.Format() != "" && !request.Count {
 		err = showSites(e, &request, &result)
 	}
-	if f.mayWiden(&request) {
+	if f.mayWiden(&request) || result.Matched == 0 && f.hasDefaultStore(&request) {
 		e.Notef("only alerts were read; --in all adds traffic events and logs\n")
 	}
 	isEmpty := result.Matched == 0 && !*f.JSON && request.Expr != everyRecord
 	if result.Reading != "" && (*explain || isEmpty) {
 		e.Notef("read as: %s\n", result.Reading)
 	}
-	if err == nil && *f.strict { // checked here rather than by the node, so that the results are still shown
+	if err == nil && !f.acceptsPartial() { // checked here rather than by the node, so that the results are still shown
 		err = incompleteError(&result)
 	}
 	return err
 }
 
+// acceptsPartial reports whether a partial answer is a success. A person sees the list of sites, but a program does not.
+func (f *queryFlags) acceptsPartial() bool {
+	return *f.partial || !*f.strict && terminal.IsTerminal(f.Env.Stdout)
+}
+
 // mayWiden reports whether a person reads rows of alerts without having chosen that store. Programs get what they ask for.
 func (f *queryFlags) mayWiden(r *api.QueryRequest) bool {
 	isForProgram := *f.JSON || f.Env.Format() != "" || r.Count || r.Top != "" || r.Step > 0
+	return f.hasDefaultStore(r) && !isForProgram
+}
+
+// hasDefaultStore reports whether r searches alerts although nobody has chosen them.
+func (f *queryFlags) hasDefaultStore(r *api.QueryRequest) bool {
 	hasChosen := false
 	f.Visit(func(given *flag.Flag) { hasChosen = hasChosen || given.Name == "in" })
-	return !hasChosen && *f.saved == "" && r.Store == search.Alerts && !isForProgram
+	return !hasChosen && *f.saved == "" && r.Store == search.Alerts
 }
 
 // searchAllStores repeats a search that has found no alert, and changes r to it. It returns inAlerts if the search fits no
@@ -429,7 +445,7 @@ func (f *queryFlags) export(ctx context.Context, c *api.Client, request api.Quer
 		Excel:        *f.excel,
 		Warn:         warn,
 	}, f.Env.Stdout)
-	if partial, isPartial := errors.AsType[api.PartialError](err); isPartial && !*f.strict {
+	if partial, isPartial := errors.AsType[api.PartialError](err); isPartial && f.acceptsPartial() {
 		warn(partial.Error())
 		return nil
 	}

@@ -1,6 +1,7 @@
 package searchmod
 
 import (
+	"io"
 	"strings"
 	"testing"
 	"time"
@@ -67,5 +68,18 @@ func TestAnExportedAlertNamesItsAuthor(t *testing.T) {
 	fields := alertFields(&api.Alert{Metadata: map[string][]string{"author": {"Li Lei"}}})
 	if got := fields["rule.metadata.author"]; got != "Li Lei" {
 		t.Errorf("got the author %q, want Li Lei", got)
+	}
+}
+
+func TestOnlyAPersonOrAFlagAcceptsAPartialAnswer(t *testing.T) {
+	for _, c := range []struct {
+		args             string
+		isTerminal, want bool
+	}{{"*", false, false}, {"* --partial", false, true}, {"*", true, true}, {"* --strict", true, false}} {
+		env := command.Env{Stdout: io.Discard, Stderr: io.Discard, Terminal: c.isTerminal}
+		f := newQueryFlags(env.Begin(t.Context(), "query"))
+		if err := f.ParseArgs(strings.Fields(c.args), 1, 1, "a query"); err != nil || f.acceptsPartial() != c.want {
+			t.Errorf("%+v: got %t and %v", c, f.acceptsPartial(), err)
+		}
 	}
 }

@@ -147,7 +147,7 @@ func (m *Module) writeExport(ctx context.Context, w io.Writer, r ExportEventsReq
 		return err
 	}
 	if r.Excel && r.Format == "csv" {
-		out = eventexport.NewForExcel(w)
+		out = eventexport.NewForExcel(w, logsql.LabelField)
 	}
 	gaps := exportGaps{}
 	// Alerts need their own paging: a query over several sites has no next page, so each site is queried separately.

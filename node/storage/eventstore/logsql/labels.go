@@ -1,6 +1,7 @@
 package logsql
 
 import (
+	"cmp"
 	_ "embed"
 	"slices"
 	"strconv"
@@ -106,6 +107,21 @@ func FieldOfLabel(label string) (field string, ok bool) {
 	field, ok = fieldsByLabel()[labelKey(label)]
 	return field, ok
 }
+
+// labelsByField maps fields to the Chinese names that the console shows.
+var labelsByField = sync.OnceValue(func() map[string]string {
+	shown := map[string]string{}
+	for line := range strings.Lines(labelsFile) {
+		field, labels, _ := strings.Cut(strings.TrimSpace(line), " ")
+		if field != "#" && shown[field] == "" {
+			shown[field], _, _ = strings.Cut(labels, " | ")
+		}
+	}
+	return shown
+})
+
+// LabelField returns the Chinese name of a field, or the field itself if it has none.
+func LabelField(field string) string { return cmp.Or(labelsByField()[field], field) }
 
 // FieldOfName returns the field that has a Chinese name or a short one, such as source.ip for src_ip.
 func FieldOfName(name string) (field string, ok bool) {

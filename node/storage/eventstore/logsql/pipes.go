@@ -182,6 +182,20 @@ func SplitPipes(query string) (filter string, pipes []string) {
 	return filter, pipes
 }
 
+// DropEmptyRows adds a pipe that drops the rows without any value, if the query can yield some. The engine does not
+// return such a row, but counts it, also towards a limit.
+func DropEmptyRows(query string) string {
+	_, pipes := SplitPipes(query)
+	mayEmptyRow := func(text string) bool {
+		pipe, err := normalizePipe(text)
+		return err == nil && pipe.startsWith("fields", "uniq", "stats")
+	}
+	if !slices.ContainsFunc(pipes, mayEmptyRow) {
+		return query
+	}
+	return JoinPipes(query, []string{`filter *:~"(?s)."`})
+}
+
 // JoinPipes appends pipes to a query.
 func JoinPipes(query string, pipes []string) string {
 	return strings.Join(append([]string{query}, pipes...), "\n| ")
