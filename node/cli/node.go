@@ -245,11 +245,6 @@ func writeConfig(e command.Env, dir, path string, values map[string]string) erro
 	for k, v := range values {
 		unwritten[k] = v
 	}
-	// Unless the user chose a value, set capture.external_net to "any", because attackers may have private addresses
-	// too.
-	if _, ok := unwritten["capture.external_net"]; !ok {
-		b.WriteString(config.NewSiteDefaultsYAML)
-	}
 	// Write the values as YAML, in the order of config.Keys. A key such as a.b goes under the heading of its section a.
 	section := ""
 	for _, k := range config.Keys(transports.All()) {

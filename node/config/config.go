@@ -124,7 +124,7 @@ type Websites struct {
 
 // Evidence configures the packets kept for each alert. A zero field takes the default of capture/evidence.
 type Evidence struct {
-	Dir       string        // evidence.dir: directory of the pcapng files; "" = in the data directory, when switched on
+	Dir       string        // evidence.dir: directory of the pcapng files; "" = in the data directory
 	Bytes     int64         // evidence.bytes: size limit of that directory
 	Files     int           // evidence.files: file limit of that directory
 	Days      int           // evidence.days: how long packets are kept; 0 = while there is room
@@ -285,7 +285,7 @@ func Default() *Config {
 	return &Config{
 		Listen:             "0.0.0.0:7400",
 		HomeNet:            "[10.0.0.0/8,172.16.0.0/12,192.168.0.0/16,fc00::/7,fe80::/10]",
-		ExternalNet:        "!$HOME_NET",
+		ExternalNet:        "any",
 		Vars:               map[string]string{},
 		Adopt:              true,
 		DirectRoutes:       true,

@@ -101,8 +101,8 @@ capture:
       repeat: 1
   # Internal and external networks, for rules.
   home_net: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7", "fe80::/10"]
-  # `node init` writes any, so that attacks between private addresses are detected too.
-  external_net: "!$HOME_NET"
+  # With any, attacks between private addresses are detected too.
+  external_net: any
   # Further variables for rules.
   vars:
     HTTP_PORTS: [80, 8080]
@@ -365,7 +365,7 @@ websites:
 
 # The packets behind each alert: <alert id>.pcapng. The alerts of replays as well.
 evidence:
-  # Directory. Left out: none are kept, unless the console or `fengsui capture evidence on` has them kept in the data directory.
+  # Directory. Left out: they are kept in the data directory, until the console or `fengsui capture evidence off` ends that.
   dir: /var/lib/fengsui/evidence
   # Its size. 0: 5 % of the volume, 1 to 4 GiB; any number of files.
   bytes: 0

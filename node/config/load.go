@@ -217,7 +217,7 @@ func (r *reader) readSection(n ast.Node, prefix string) {
 		}
 		path := prefix + name
 		// The setting capture.external_net can be written in two ways: inside the capture section, or as one dotted key
-		// at the top level, as generated configuration files do. The nested setting takes precedence, so skip the
+		// at the top level, as in the files of release 0.7.0. The nested setting takes precedence, so skip the
 		// dotted key if the nested one has already been read.
 		if _, nested := r.seen[path]; nested && name == externalNetPath {
 			continue

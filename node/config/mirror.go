@@ -39,10 +39,5 @@ type Mirror struct {
 	Midstream    bool // midstream: follow TCP sessions whose handshake was missed
 }
 
+// externalNetPath may also stand at the top of a file as one dotted key, as release 0.7.0 has written it.
 const externalNetPath = "capture.external_net"
-
-// NewSiteDefaultsYAML is written into a new configuration file, unless the operator has chosen a value for
-// capture.external_net. It uses a one-line dotted key, so that the operator can still append a capture section to the
-// file. An external_net in that section takes precedence.
-const NewSiteDefaultsYAML = "# Attackers may have private addresses too. \"!$HOME_NET\" makes rules ignore them.\n" +
-	externalNetPath + ": any\n"

@@ -36,11 +36,12 @@ func TestTrueFalseOrAuto(t *testing.T) {
 	}
 }
 
-func TestNewSiteDefaultsGiveWayToACaptureSection(t *testing.T) {
+func TestTheDottedKeyGivesWayToACaptureSection(t *testing.T) {
+	const dotted = "capture.external_net: any\n"
 	const own = "capture:\n  external_net: 10.0.0.0/8\n"
 	for text, want := range map[string]string{
-		"": "!$HOME_NET", NewSiteDefaultsYAML: "any", NewSiteDefaultsYAML + "capture:\n  fold_window: 5s\n": "any",
-		NewSiteDefaultsYAML + own: "10.0.0.0/8", own + NewSiteDefaultsYAML: "10.0.0.0/8",
+		"": "any", dotted: "any", dotted + "capture:\n  fold_window: 5s\n": "any",
+		dotted + own: "10.0.0.0/8", own + dotted: "10.0.0.0/8",
 	} {
 		c, err := Parse("f.yaml", "/", []byte(minimal+text), transports.All())
 		if err != nil {

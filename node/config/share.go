@@ -89,7 +89,7 @@ func shareKeys() []key[Share] {
 			field: func(s *Share) any { return &s.Mask },
 			check: checkField,
 		},
-		{path: "tls", doc: "for syslog and Kafka", field: func(s *Share) any { return &s.TLS }},
+		{path: "tls", doc: "false: syslog or Kafka in clear", field: func(s *Share) any { return &s.TLS }},
 		{
 			path:       "authorities",
 			doc:        "PEM file with who may have signed the target's certificate; left out: the system's",
@@ -138,7 +138,7 @@ func (r *reader) readShares(n ast.Node) {
 		if !ok {
 			continue
 		}
-		s := Share{What: []string{"alerts"}, Format: "json"}
+		s := Share{What: []string{"alerts"}, Format: "json", TLS: true}
 		problemsBefore := len(r.problems)
 		for _, v := range values {
 			name, ok := r.keyName(v, path+".")

@@ -6,6 +6,14 @@ import (
 	"fengsui/capture/logs/transports"
 )
 
+func TestATargetUsesTLSUnlessItSaysOtherwise(t *testing.T) {
+	const text = "share: [{type: kafka, brokers: ['a:1'], topic: a}, {type: syslog, to: 'a:1', tls: false}]\n"
+	c, err := Parse("f.yaml", "/dir", []byte(minimal+text), transports.All())
+	if err != nil || !c.Share[0].TLS || c.Share[1].TLS {
+		t.Errorf("got %+v and %v, want TLS for the first target only", c, err)
+	}
+}
+
 func TestProblemsOfSharing(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"share: [{to: 'a:1'}]\n", `f.yaml:5:9: share[0]: type is not given; add one of syslog, webhook, kafka`},

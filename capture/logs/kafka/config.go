@@ -28,7 +28,9 @@ type Config struct {
 }
 
 // New returns a Config with the default settings.
-func New() *Config { return &Config{Group: "fengsui", Start: "beginning", Login: "scram-sha-512"} }
+func New() *Config {
+	return &Config{Group: "fengsui", Start: "beginning", TLS: true, Login: "scram-sha-512"}
+}
 
 // notEmpty rejects a blank setting. Like every logs.Setting.Check function, it returns a description of the problem, or
 // "" if the value is valid.
@@ -65,7 +67,7 @@ func (c *Config) Settings() []logs.Setting {
 			To:    &c.Start,
 			Check: oneOf("beginning", "end"),
 		},
-		{Name: "tls", Doc: "the cluster speaks TLS", To: &c.TLS},
+		{Name: "tls", Doc: "false: the cluster speaks no TLS", To: &c.TLS},
 		{Name: "user", Doc: "to log in as; left out: no login", To: &c.User, Check: notEmpty},
 		{Name: "password_file", Doc: "of that user", To: &c.Password, File: true},
 		{

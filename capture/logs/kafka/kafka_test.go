@@ -32,6 +32,10 @@ func TestEachRecordOnce(t *testing.T) {
 	}
 	c := New()
 	c.Brokers, c.Topics = cluster.ListenAddrs(), []string{"audit"}
+	if !c.TLS {
+		t.Error("a new input does not use TLS")
+	}
+	c.TLS = false
 	in := logstest.New(t)
 	say("one", "二")
 	in.Start(c)
@@ -52,6 +56,7 @@ func TestASourceThatCannotBeReadIsAnError(t *testing.T) {
 	}
 	c := New()
 	c.Brokers, c.Topics = cluster.ListenAddrs(), []string{"adit"}
+	c.TLS = false
 	if err := c.Run(t.Context(), logstest.New(t)); err == nil || !strings.Contains(err.Error(), `topic "adit"`) {
 		t.Errorf("a misspelt topic: %v", err)
 	}
@@ -104,6 +109,7 @@ func TestAnExpiredPositionGoesOnWithTheOldestRecord(t *testing.T) {
 	}
 	c := New()
 	c.Brokers, c.Topics, c.Start = cluster.ListenAddrs(), []string{"audit"}, "end"
+	c.TLS = false
 	in := logstest.New(t)
 	in.Start(c)
 	if got := in.Lines(1); got[0] != "audit|kept" {

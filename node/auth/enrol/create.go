@@ -95,7 +95,9 @@ func Create(cfg Config) error {
 	}
 	// The member file records which site and node the directory belongs to. First marks the node that bootstraps the
 	// site's cluster.
-	member := Member{Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, ListenTCP: cfg.ListenTCP}
+	member := Member{
+		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, ListenTCP: cfg.ListenTCP, ChoseBuiltin: true,
+	}
 	if err := s.writeMember(member); err != nil {
 		return err
 	}

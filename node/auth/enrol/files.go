@@ -58,7 +58,13 @@ type Member struct {
 	// set up, so that an upgrade opens no port. It is not in the configuration file, because earlier releases refuse a
 	// key that they do not know, and a rollback would fail.
 	ListenTCP bool `json:"listen_tcp,omitempty"`
+	// ChoseBuiltin is set if the enrolment has decided on built-in detection. Releases up to 0.7.0 did not record that.
+	ChoseBuiltin bool `json:"chose_builtin,omitempty"`
 }
+
+// PredatesDefaults reports whether a release before 0.4.0 has enrolled the node. Its site may never have been asked about
+// built-in detection and the alerts of devices.
+func (m Member) PredatesDefaults() bool { return !m.ListenTCP && !m.ChoseBuiltin }
 
 // NodeKeys maps the names of a site's nodes to the fingerprints of their keys.
 type NodeKeys = map[string]gmcrypto.Fingerprint

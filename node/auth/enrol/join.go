@@ -106,6 +106,8 @@ func joinAsChildSite(ctx context.Context, cfg *Config, files store, t *wire.Toke
 	if err := files.writeMember(Member{
 		Site: cfg.Site, Name: cfg.Name, Node: cfg.Node, First: true, Invite: inviteID(t), ListenTCP: cfg.ListenTCP,
 		Parent: &ParentSite{Site: enrolled.Site, Addrs: addrs, RootFingerprint: root.Fingerprint().String()},
+
+		ChoseBuiltin: true,
 	}); err != nil {
 		return err
 	}
@@ -163,6 +165,8 @@ func joinAsNode(ctx context.Context, cfg *Config, files store, t *wire.Token) er
 		NodeKeys:  secrets.NodeKeys, // the names and keys of the site's nodes
 		Invite:    inviteID(t),
 		ListenTCP: cfg.ListenTCP,
+
+		ChoseBuiltin: true,
 	}); err != nil {
 		return err
 	}

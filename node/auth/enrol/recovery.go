@@ -185,7 +185,9 @@ func Restore(cfg Config, r *Recoverable, key *gmcrypto.PrivateKey) error {
 	if err := s.write(trustFile, identity.MarshalPEM([]*identity.Certificate{root})); err != nil {
 		return err
 	}
-	member := Member{Site: cfg.Site, Name: r.Name, Node: cfg.Node, First: true, ListenTCP: cfg.ListenTCP}
+	member := Member{
+		Site: cfg.Site, Name: r.Name, Node: cfg.Node, First: true, ListenTCP: cfg.ListenTCP, ChoseBuiltin: true,
+	}
 	if err := s.writeMember(member); err != nil {
 		return err
 	}

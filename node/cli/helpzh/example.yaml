@@ -99,8 +99,8 @@ capture:
       repeat: 1
   # 规则所用的内网和外网网段。
   home_net: [10.0.0.0/8, 172.16.0.0/12, 192.168.0.0/16, "fc00::/7", "fe80::/10"]
-  # `node init` 写入的是 any，以便同时检测内网地址之间的攻击。
-  external_net: "!$HOME_NET"
+  # 取 any 时，也能检测内网地址之间的攻击。
+  external_net: any
   # 规则使用的其他变量。
   vars:
     HTTP_PORTS: [80, 8080]
@@ -361,7 +361,7 @@ websites:
 
 # 每条告警对应的原始报文，文件名为 <告警编号>.pcapng。回放产生的告警也包括在内。
 evidence:
-  # 存放目录。省略则不留存；在控制台或用 `fengsui capture evidence on` 开启时，存放在数据目录中。
+  # 存放目录。省略则存放在数据目录中，可在控制台或用 `fengsui capture evidence off` 停止留存。
   dir: /var/lib/fengsui/evidence
   # 该目录的容量。0 表示所在卷的 5%（1 至 4 GiB），文件数不限。
   bytes: 0

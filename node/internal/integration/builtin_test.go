@@ -112,7 +112,7 @@ func TestEveryPlaceCountsTheSameRules(t *testing.T) {
 	}
 }
 
-func TestAnUpgradedSiteIsOfferedBuiltinDetectionAndItsParentHasAVeto(t *testing.T) {
+func TestASiteWithoutBuiltinDetectionIsOfferedItAndItsParentHasAVeto(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	city, _ := w.fresh("440100", "")

@@ -5,6 +5,7 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -107,7 +108,34 @@ func TestANewSiteRaisesTheAlertsOfDevices(t *testing.T) {
 	n.deviceGroups("a scan×1", "b webshell×1", "d after a restart×1")
 }
 
-func TestAnUpgradedSiteIsOfferedTheAlertsOfDevices(t *testing.T) {
+func TestASiteOfAnEarlyReleaseGetsTheDefaultsUnlessItChoseOff(t *testing.T) {
+	t.Parallel()
+	for _, hasChosenOff := range []bool{false, true} {
+		w := newWorld(t)
+		n := w.add("440106", "n1", "")
+		want := api.BuiltinOn
+		if hasChosenOff {
+			want = api.BuiltinOff
+			n.start().switchBuiltin(api.BuiltinSwitch{Select: []string{"all"}})
+			n.setDeviceLevel("", "off")
+			n.stop()
+		}
+		member := filepath.Join(n.cfg.Data, "member.json")
+		early := strings.Replace(string(sure(os.ReadFile(member))), "chose_builtin", "unknown", 1)
+		sure(0, os.WriteFile(member, []byte(early), 0o600))
+		n.start()
+		w.until("the defaults", func() error {
+			devices := sure(detectionmod.DeviceAlerts.Call(t.Context(), n.Client, api.NoInput{}))
+			if builtin := n.detection().Builtin; builtin != want || devices.State != want {
+				return fmt.Errorf("built-in detection is %s and device alerts are %s, want %s", builtin, devices.State, want)
+			}
+			return nil
+		})
+		n.stop()
+	}
+}
+
+func TestASiteWithoutBuiltinDetectionIsOfferedTheAlertsOfDevices(t *testing.T) {
 	t.Parallel()
 	w := newWorld(t)
 	n, log := w.plan("440106", "n1"), filepath.Join(w.dir, "device.log")

@@ -1,8 +1,8 @@
 // Package builtin enables the program's built-in detections according to the policies of the kind "builtin".
 //
 // A detection runs if some policy switches it on and none switches it off, so a site and every site above it each have
-// a veto. At its first start, a new site issues itself the policy "on all", which switches every detection on. A site
-// that was upgraded from an earlier release has no such policy. No detection runs there, and the state is "offered"
+// a veto. At its first start, a new site issues itself the policy "on all", which switches every detection on. So does
+// a site of an early release that has none. A site that was made without it runs no detection, and the state is "offered"
 // until an operator decides.
 package builtin
 
@@ -29,13 +29,15 @@ const (
 
 // Config configures a Service.
 type Config struct {
-	Site     identity.Site
-	Version  string                  // of the program
-	Data     string                  // the node's data directory
-	Founder  bool                    // this node was the first of its site
-	Install  func(catalog.Set) error // installs detections, replacing the previous ones
-	Policies func() *rollout.Service // not called before Run
-	Logger   *slog.Logger
+	Site    identity.Site
+	Version string // of the program
+	Data    string // the node's data directory
+	Founder bool   // this node was the first of its site
+	// IsOldSite means that the site was set up before these defaults existed. It gets them unless it has made a choice.
+	IsOldSite bool
+	Install   func(catalog.Set) error // installs detections, replacing the previous ones
+	Policies  func() *rollout.Service // not called before Run
+	Logger    *slog.Logger
 	// SetUpNewSite stores the other defaults of a new site. It is called until it succeeds, and also after a restart
 	// that interrupted the first start.
 	SetUpNewSite func(context.Context) error

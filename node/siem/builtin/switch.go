@@ -44,10 +44,13 @@ func isMarkedNew(dataDir string) bool {
 // IsNewSite reports whether this node has founded a site whose defaults are not in the ledger yet.
 func (s *Service) IsNewSite() bool { return s.cfg.Founder && isMarkedNew(s.cfg.Data) }
 
-// Run issues the initial policy if this node has founded a new site, which means that it is the site's first node. It
-// retries until the ledger accepts the policy. It then removes the marker file and waits for ctx to end.
+// needsDefaults reports whether a site without a choice of its own is to have everything switched on.
+func (s *Service) needsDefaults() bool { return s.IsNewSite() || s.cfg.IsOldSite }
+
+// Run issues the initial policy if this node has founded a new site, or belongs to an old one that has none. It retries
+// until the ledger accepts the policy. It then removes the marker file and waits for ctx to end.
 func (s *Service) Run(ctx context.Context) error {
-	for s.IsNewSite() {
+	for s.needsDefaults() {
 		_, err := s.issueSwitches(ctx, NameSite, nil)
 		if err == nil {
 			// SetUpNewSite stores the site's other defaults, such as the alerts that it accepts from security devices.
@@ -131,7 +134,7 @@ func (s *Service) issueSwitches(ctx context.Context, name string, added builtin.
 	var switches builtin.Switches
 	newest := history.Newest()
 	switch {
-	case newest == nil && name == NameSite && s.cfg.Founder && isMarkedNew(s.cfg.Data):
+	case newest == nil && name == NameSite && s.needsDefaults():
 		switches = allOn()
 	case len(added) == 0:
 		return newest.GetVersion(), nil

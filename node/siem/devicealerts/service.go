@@ -2,7 +2,7 @@
 // to become an alert of this site.
 //
 // This choice is one document in the ledger, the site's replicated database. A new site writes it at its first start. A
-// site that was upgraded from an earlier release has no such document. The alerts of its devices are only counted, and
+// site that was made without built-in detection has no such document. The alerts of its devices are only counted, and
 // the state is "offered" until an operator decides.
 package devicealerts
 
@@ -154,9 +154,10 @@ func (s *Service) Run(ctx context.Context) error {
 // SaveFirstChoice stores the choice with which a new site begins, unless one is stored already.
 func (s *Service) SaveFirstChoice(ctx context.Context) error {
 	chosen, err := s.read()
-	if err != nil || chosen.Version != 0 { // only a stored document has a version
+	if err != nil || chosen.Version != 0 && chosen.MinLevel != "" { // only a stored document has a version
 		return err
 	}
+	chosen.MinLevel = newSiteLevel
 	return s.store.Commit(ctx, auditObject, "set "+chosen.MinLevel, s.documents.Put(&chosen))
 }
 

@@ -301,7 +301,7 @@ func (m *Manager) Setup(site SiteSetup) api.Setup {
 		{stepHome, current.homeNetworks().Origin != api.OriginDefault},
 		{stepInterface, slices.ContainsFunc(current.sources, enabled)},
 		{stepInputs, slices.ContainsFunc(current.inputs, enabled)},
-		{stepEvidence, current.evidence().Origin != api.OriginDefault},
+		{stepEvidence, true}, // packets are kept unless somebody has chosen otherwise
 		{stepNotification, site.HasNotifications},
 		{stepBlocking, site.HasBlocking},
 		{stepCommunityRules, site.HasCommunityRules},

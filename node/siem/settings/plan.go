@@ -236,5 +236,5 @@ func (s *state) evidence() api.EvidenceSetting {
 	case s.stored.Evidence != nil:
 		return api.EvidenceSetting{Keep: *s.stored.Evidence, Origin: api.OriginAPI}
 	}
-	return api.EvidenceSetting{Origin: api.OriginDefault}
+	return api.EvidenceSetting{Keep: true, Origin: api.OriginDefault}
 }

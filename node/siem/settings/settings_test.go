@@ -228,6 +228,19 @@ func TestAUDPPortIsNotShared(t *testing.T) {
 	}
 }
 
+func TestEvidenceIsKeptUnlessSomebodyChoseOff(t *testing.T) {
+	dir := t.TempDir()
+	b := newBench(t, dir, "")
+	if !b.KeepsEvidence() {
+		t.Error("a node without a choice keeps no evidence")
+	}
+	_, err := b.KeepEvidence(t.Context(), false)
+	b.wants("", err)
+	if newBench(t, dir, "").KeepsEvidence() {
+		t.Error("a node keeps evidence after a restart, although it was switched off")
+	}
+}
+
 func TestTheChecklistEnds(t *testing.T) {
 	b := newBench(t, t.TempDir(), "")
 	_, home := b.SetHomeNetworks(t.Context(), []string{"10.0.0.0/8"})

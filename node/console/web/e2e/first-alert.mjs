@@ -31,7 +31,6 @@ await onEmptyInstall(async ({ page, folder, step, logIn, visit, inServerNetwork,
   })
 
   await step('a request that looks like an attack is an alert on the page', async () => {
-    await press('#evidence', '留存报文')
     await done('evidence')
     await page.getByRole('link', { name: '查看告警' }).click()
     await visit(attack)

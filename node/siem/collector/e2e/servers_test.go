@@ -32,7 +32,7 @@ func TestServers(t *testing.T) {
 		`", database: postgres, user: postgres, table: public.trail, column: id, every: 1s}
   - {type: sql, name: mariadb, driver: mysql, address: "`+maria+
 		`", database: test, user: root, table: trail, column: id, every: 1s}
-  - {type: kafka, name: kafka, brokers: ["`+broker+`"], topics: [audit]}
+  - {type: kafka, name: kafka, brokers: ["`+broker+`"], topics: [audit], tls: false}
   - {type: syslog, name: ng, listen: "127.0.0.1:0", protocol: tcp}
 `)
 	t.Run("sftp", func(t *testing.T) {

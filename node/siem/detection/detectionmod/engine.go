@@ -91,6 +91,7 @@ func (m *Module) openBuiltin() *builtin.Service {
 		Version:      m.Version,
 		Data:         m.Config.Data,
 		Founder:      m.Cred.Member.First,
+		IsOldSite:    m.Cred.Member.PredatesDefaults(),
 		Policies:     m.policy.Rollouts,
 		Logger:       m.Log.With("part", "built-in detection"),
 		SetUpNewSite: func(ctx context.Context) error { return m.Devices.SaveFirstChoice(ctx) },

@@ -81,7 +81,7 @@ func (s *settings) flags(raw *rawFlags) *flag.FlagSet {
 	set.BoolVar(&s.listRefused, "refused", false, "")
 	set.BoolVar(&s.builtin, "builtin", false, "")
 	set.StringVar(&s.homeNet, "home-net", "", "")
-	set.StringVar(&s.externalNet, "external-net", "!$HOME_NET", "")
+	set.StringVar(&s.externalNet, "external-net", "", "")
 	set.Var(Pairs(s.vars), "var", "")
 	set.StringVar(&raw.varsFile, "vars", "", "")
 	set.BoolVar(&s.validateChecksums, "checksum-validation", true, "")
@@ -141,6 +141,12 @@ func parse(args []string, stdout io.Writer) (*settings, error) {
 	s.yara = raw.yara
 	if s.builtin && s.repairs == (pipeline.Repairs{}) { // as on a node
 		s.repairs = pipeline.AllRepairs()
+	}
+	if s.externalNet == "" {
+		s.externalNet = "!$HOME_NET"
+		if s.builtin { // as on a node
+			s.externalNet = "any"
+		}
 	}
 	// A capture taken on the sending host has both wrong checksums and IP headers whose length is zero. Turning off
 	// checksum validation therefore also enables the repair of those headers.

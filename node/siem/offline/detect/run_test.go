@@ -110,6 +110,17 @@ alert udp any any -> any any (content:"hello"; lua:x.lua; sid:6;)
 	}
 }
 
+func TestBuiltinTakesAnyAddressForExternal(t *testing.T) {
+	for flags, want := range map[string]string{
+		"--rules a.rules": "!$HOME_NET", "--builtin": "any", "--builtin --external-net 10.0.0.0/8": "10.0.0.0/8",
+	} {
+		s, err := parse(strings.Fields(flags+" --pcap a.pcap"), nil)
+		if err != nil || s.externalNet != want {
+			t.Errorf("%s: got %+v and %v, want the external network %s", flags, s, err, want)
+		}
+	}
+}
+
 func TestRunArchive(t *testing.T) {
 	var b bytes.Buffer
 	z := gzip.NewWriter(&b)

@@ -33,7 +33,7 @@ rules
   --builtin                    also the built-in signatures and the web attack detector; "scenario try" runs the scenarios
   --refused                    list every refused rule, not only the table by keyword
   --home-net LIST              default [192.168.0.0/16,10.0.0.0/8,172.16.0.0/12]
-  --external-net LIST          default !$HOME_NET
+  --external-net LIST          default !$HOME_NET, and any with --builtin
   --var NAME=VALUE             set a rule variable; repeatable
   --vars FILE                  rule variables, one per line: "NAME: VALUE"; # begins a comment; --var overrides it
   --threshold-file FILE        Suricata threshold.config
@@ -91,7 +91,7 @@ const usageChinese = `用法：fengsui detect --rules FILE… (--pcap FILE… | 
   --builtin                    同时启用内置特征规则和 Web 攻击检测；行为场景请用 scenario try 运行
   --refused                    逐条列出被拒绝的规则，而不只按关键字汇总
   --home-net LIST              默认为 [192.168.0.0/16,10.0.0.0/8,172.16.0.0/12]
-  --external-net LIST          默认为 !$HOME_NET
+  --external-net LIST          默认为 !$HOME_NET，指定 --builtin 时为 any
   --var NAME=VALUE             设置规则变量；可重复指定
   --vars FILE                  规则变量，每行一个“NAME: VALUE”；# 之后为注释；--var 优先
   --threshold-file FILE        Suricata 的 threshold.config

@@ -46,14 +46,6 @@ func (r *restorer) configure(cfg *config.Config) (*config.Config, error) {
 		// file again, without overrides. Peek does that, and ignores invalid settings.
 		existing = config.Peek(configPath, config.Overrides{}, transports.All()).Portable()
 	}
-	// Ignore capture.external_net if the file has it only as the default for new sites. It is then not a user's choice,
-	// so it must not override the backup.
-	hasNewSiteDefaults := bytes.Contains(previousText, []byte(config.NewSiteDefaultsYAML))
-	if hasNewSiteDefaults && settingText(existing.Keys, "capture.external_net") == "any" {
-		existing.Keys = slices.DeleteFunc(existing.Keys, func(s config.Setting) bool {
-			return s.Key == "capture.external_net"
-		})
-	}
 	// Save the backup's own configuration file beside the new one, for reference.
 	if _, inBackup := r.contents.Items[itemConfig]; inBackup {
 		if _, err := r.restoreItem(itemConfig, filepath.Join(r.dir, backedUpConfigFile)); err != nil {
