@@ -154,7 +154,7 @@ func TestOnlyAFileThatIsBeingWrittenMayFallSilent(t *testing.T) {
 			f.add("live.log", numberLines("live %d", minute, minute))
 			f.add("day-20270109.log", numberLines("day %d", minute, minute))
 			n.readAll()
-			time.Sleep(time.Minute)
+			synctest.Sleep(time.Minute)
 		}
 		checkExpected := func(want ...string) {
 			t.Helper()

@@ -81,7 +81,7 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 		// End returns the address and port of a side.
 		end := a.End(side)
 		isInside := end.IsValid() && k.isInside(end.Addr().Unmap()) && !isAtOtherSite(a, side)
-		if isInside || side == r.Victim && k.isBetweenStrangers(a) {
+		if isInside || side == r.Victim && k.hasOnlyUnknownEnds(a) {
 			put(labelInside, side.String())
 		}
 	}
@@ -94,11 +94,11 @@ func (k Known) labelRoles(metadata map[string][]string, a *alert.Alert, r correl
 	put(labelAttackerAsset, attacker.Name)
 }
 
-// isBetweenStrangers reports whether a site without declared networks has captured a flow of which it knows neither end.
+// hasOnlyUnknownEnds reports whether a site without declared networks has captured a flow of which it knows neither end.
 // One end is its own, or it would not see the flow. That is taken to be the victim.
-func (k Known) isBetweenStrangers(a *alert.Alert) bool {
-	isStranger := func(end netip.AddrPort) bool { return end.Addr().IsGlobalUnicast() && !k.isInside(end.Addr().Unmap()) }
-	return a.FlowID != 0 && k.HasDefaultHome != nil && k.HasDefaultHome() && isStranger(a.Src) && isStranger(a.Dst)
+func (k Known) hasOnlyUnknownEnds(a *alert.Alert) bool {
+	isUnknown := func(end netip.AddrPort) bool { return end.Addr().IsGlobalUnicast() && !k.isInside(end.Addr().Unmap()) }
+	return a.FlowID != 0 && k.HasDefaultHome != nil && k.HasDefaultHome() && isUnknown(a.Src) && isUnknown(a.Dst)
 }
 
 // isAtOtherSite reports whether an end is a host of another site, which may use the same private addresses as this one.
