@@ -41,10 +41,6 @@ const saveChoice = (choice: string) =>
       {{ t(evidence.keep ? 'collection.evidence.on' : 'collection.evidence.off') }}
       <span class="tag">{{ t('collection.from_policy') }}</span>
     </p>
-    <p v-else-if="evidence.origin === 'default'" class="inline">
-      <button class="button main" @click="saveChoice('on')">{{ t('collection.evidence.on') }}</button>
-      <button class="button" @click="saveChoice('off')">{{ t('collection.evidence.off') }}</button>
-    </p>
     <SegmentedControl
       v-else
       :model-value="evidence.keep ? 'on' : 'off'"
