@@ -264,7 +264,7 @@ func (s *Server) Invite(ctx context.Context, inv Invitation) (token string, err 
 	}
 	_, err = s.propose(ctx, KindInvite, &wire.Invite{
 		Id: id, Verifier: verifier[:], Purpose: inv.Purpose, Site: string(inv.Site), Node: inv.Node,
-		Expires: expires.UnixNano(), Approved: inv.Approved, By: inv.By,
+		Expires: expires.UnixNano(), Approved: inv.Approved, By: inv.By, Name: inv.Name,
 	})
 	if err != nil {
 		return "", err

@@ -109,6 +109,7 @@ type Invite struct {
 	UsedBy        []byte                 `protobuf:"bytes,10,opt,name=used_by,json=usedBy,proto3" json:"used_by,omitempty"` // fingerprint of the key that used it
 	UsedAt        int64                  `protobuf:"varint,11,opt,name=used_at,json=usedAt,proto3" json:"used_at,omitempty"`
 	Withdrawn     bool                   `protobuf:"varint,12,opt,name=withdrawn,proto3" json:"withdrawn,omitempty"`
+	Name          string                 `protobuf:"bytes,13,opt,name=name,proto3" json:"name,omitempty"` // of the invited site
 	unknownFields protoimpl.UnknownFields
 	sizeCache     protoimpl.SizeCache
 }
@@ -225,6 +226,13 @@ func (x *Invite) GetWithdrawn() bool {
 		return x.Withdrawn
 	}
 	return false
+}
+
+func (x *Invite) GetName() string {
+	if x != nil {
+		return x.Name
+	}
+	return ""
 }
 
 // Member is an enrolled, or enrolling, child site or node.
@@ -1691,7 +1699,7 @@ const file_state_proto_rawDesc = "" +
 	"\x04code\x18\x01 \x01(\x0e2\x18.fengsui.cascade.v1.CodeR\x04code\x12\x12\n" +
 	"\x04text\x18\x02 \x01(\tR\x04text\x122\n" +
 	"\x06member\x18\x03 \x01(\v2\x1a.fengsui.cascade.v1.MemberR\x06member\x122\n" +
-	"\x06parent\x18\x04 \x01(\v2\x1a.fengsui.cascade.v1.ParentR\x06parent\"\xc3\x02\n" +
+	"\x06parent\x18\x04 \x01(\v2\x1a.fengsui.cascade.v1.ParentR\x06parent\"\xd7\x02\n" +
 	"\x06Invite\x12\x0e\n" +
 	"\x02id\x18\x01 \x01(\fR\x02id\x12\x1a\n" +
 	"\bverifier\x18\x02 \x01(\fR\bverifier\x125\n" +
@@ -1705,7 +1713,8 @@ const file_state_proto_rawDesc = "" +
 	"\aused_by\x18\n" +
 	" \x01(\fR\x06usedBy\x12\x17\n" +
 	"\aused_at\x18\v \x01(\x03R\x06usedAt\x12\x1c\n" +
-	"\twithdrawn\x18\f \x01(\bR\twithdrawn\"\xd1\x04\n" +
+	"\twithdrawn\x18\f \x01(\bR\twithdrawn\x12\x12\n" +
+	"\x04name\x18\r \x01(\tR\x04name\"\xd1\x04\n" +
 	"\x06Member\x125\n" +
 	"\apurpose\x18\x01 \x01(\x0e2\x1b.fengsui.cascade.v1.PurposeR\apurpose\x12\x12\n" +
 	"\x04site\x18\x02 \x01(\tR\x04site\x12\x12\n" +

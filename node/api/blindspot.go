@@ -21,7 +21,7 @@ type BlindSpot struct {
 	Title    Wording `json:"title"`
 	Detail   Wording `json:"detail"`
 	Advice   Wording `json:"advice"`
-	Count    uint64  `json:"count,omitempty" doc:"segments or sessions with the fault"`
+	Count    uint64  `json:"count,omitempty" doc:"segments or sessions with the fault, or channels that reach nobody"`
 	// Of is the total out of which Count is taken.
 	Of uint64 `json:"of,omitempty" doc:"all segments or sessions"`
 }

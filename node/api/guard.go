@@ -254,7 +254,8 @@ type Caller struct {
 
 	Certificate *tlcp.Certificate // the client certificate authenticated in the handshake; nil if none
 
-	usedRights *rightSet // the rights that HasRight has confirmed during this call
+	usedRights   *rightSet // the rights that HasRight has confirmed during this call
+	isInsideWall bool      // RouteWall makes the call, and passes on only what the wall draws
 }
 
 // Local reports whether the caller is the operator on the local socket rather than a network client.
@@ -293,9 +294,9 @@ func (c *Caller) refusalFor(o *Operation) *Problem {
 		}
 		return nil
 	case c.Session.Locked && !o.AllowLocked:
-		return Problemf(CodeLocked, "enter the password or a one-time code", "the session was idle for too long")
+		return Problemf(CodeLocked, "enter the password or a one-time code", "the session is locked")
 	case isWallDisplay(c.Session):
-		return refuseWallDisplay(c.Session, o)
+		return c.refuseWallDisplay(o)
 	// An API token has only the rights listed for it, and cannot manage its owner's account.
 	case c.Session.TokenName != "" && (o.OwnAccount || !slices.Contains(c.Session.TokenRights, o.Need)):
 		return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", c.Session.TokenName)
@@ -400,26 +401,4 @@ func HandleUpload[I, O any](r *Router, tag string, o Operation, f func(context.C
 		Content: map[string]*huma.MediaType{binaryType: {Schema: &huma.Schema{Type: huma.TypeString, Format: "binary"}}},
 	}
 	registerOperation(r, described, f)
-}
-
-// A wall display gets no input, so a person's session would lock there. It has a token instead, which can call only the
-// operations that the display reads, and only as far as its owner may.
-var (
-	wallOperations = []string{
-		"me", "status", "topology", "balance", "map", "posture", "feeds", "log-hosts", "fleet",
-		"compromised-summary", "attackers", "alert-groups", "waiting-alerts", "cases", "cases-due", "list-orders",
-	}
-	wallRights = []user.Right{user.RightViewSite, user.RightAlerts, user.RightCases}
-)
-
-func isWallDisplay(s *user.Session) bool { return slices.Contains(s.TokenRights, user.RightWall) }
-
-func refuseWallDisplay(s *user.Session, o *Operation) *Problem {
-	// An operation without an ID is a permission check that a handler makes.
-	isListed := slices.Contains(wallOperations, o.ID) || o.ID == "" && o.Need != ""
-	hasRight := o.Need == "" || slices.Contains(wallRights, o.Need) && s.Account.HasRight(o.Need)
-	if isListed && hasRight {
-		return nil
-	}
-	return Problemf(CodeNotAllowed, "", "the token %q does not have this permission", s.TokenName)
 }

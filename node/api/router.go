@@ -77,8 +77,8 @@ func newRouter(mux *http.ServeMux, core Core, log *slog.Logger) *Router {
 
 // addRoutes adds the router's own routes and those of the modules.
 func (ro *Router) addRoutes(routes []func(*Router)) {
-	for _, addRoutes := range append([]func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes},
-		routes...) {
+	own := []func(*Router){nodeRoutes, languageRoutes, loginRoutes, selfRoutes, userRoutes, wallRoutes}
+	for _, addRoutes := range append(own, routes...) {
 		addRoutes(ro)
 	}
 	doc := ro.Huma.OpenAPI()

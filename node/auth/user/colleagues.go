@@ -12,8 +12,10 @@ func (svc *Service) OtherActiveAccounts(number uint32) ([]Account, error) {
 	if err != nil {
 		return nil, err
 	}
-	return slices.DeleteFunc(all, func(a Account) bool {
-		expired := !a.Until.IsZero() && a.Until.Before(time.Now())
-		return a.Number == number || a.Stopped != "" || expired
-	}), nil
+	return slices.DeleteFunc(all, func(a Account) bool { return a.Number == number || !a.IsActive() }), nil
+}
+
+// IsActive reports whether the account is neither disabled nor expired.
+func (a *Account) IsActive() bool {
+	return a.Stopped == "" && (a.Until.IsZero() || a.Until.After(time.Now()))
 }

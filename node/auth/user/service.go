@@ -271,6 +271,9 @@ func (svc *Service) addAccount(
 	if len(roles)+len(groups) == 0 {
 		return Account{}, "", invalidf("an account needs a role or a group")
 	}
+	if !until.IsZero() && !until.After(time.Now()) {
+		return Account{}, "", invalidf("the account would have expired already: give a time in the future")
+	}
 	if old, err := svc.AccountByName(p.Name); err == nil && old.IsRemoved() {
 		return Account{}, "", refuse(codeNameTaken, "a removed account keeps this name for the audit: choose another")
 	}

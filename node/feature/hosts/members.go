@@ -10,7 +10,9 @@ import (
 	"slices"
 	"strings"
 	"time"
+	"unicode/utf8"
 
+	"fengsui/analyze/hostmap"
 	"fengsui/gmcrypto"
 	"fengsui/node/feature/agent/protocol"
 	"fengsui/node/storage/docstore"
@@ -125,12 +127,27 @@ func isSimpleName(s, punctuation string) bool {
 		strings.Trim(s, alphanumeric+punctuation) == ""
 }
 
+// maxHostNameBytes leaves room for the collection in the key of a member.
+const maxHostNameBytes = 96
+
+// isHostName reports whether a name is in lower case, and each of its labels could be the name of a host in a log.
+func isHostName(name string) bool {
+	if _, err := netip.ParseAddr(name); err == nil || name != strings.ToLower(name) {
+		return false
+	}
+	if isSimpleName(name, ".-_") {
+		return true
+	}
+	isInvalid := func(label string) bool { return label == "" || hostmap.HostName(label) != label }
+	isShort := len(name) <= maxHostNameBytes && utf8.RuneCountInString(name) <= 64
+	return isShort && !slices.ContainsFunc(strings.Split(name, "."), isInvalid)
+}
+
 // enrol adds a host to the site. It is idempotent for the same key.
 func (svc *Service) enrol(ctx context.Context, hello protocol.Hello, key gmcrypto.Fingerprint) error {
-	_, addrErr := netip.ParseAddr(hello.Host)
-	isAddress := addrErr == nil
-	if isAddress || !isSimpleName(hello.Host, ".-_") || hello.Host != strings.ToLower(hello.Host) {
-		return refusal("a host's name is up to 64 small letters, digits, dots, dashes and underscores, and no address: choose one with --name")
+	if !isHostName(hello.Host) {
+		return refusal("a host's name has up to 64 letters or 32 Chinese characters, without capitals, " +
+			"and is no address or path: choose one with --name")
 	}
 	svc.enrolMu.Lock()
 	defer svc.enrolMu.Unlock()

@@ -268,6 +268,11 @@ func (im *importer) keepMember(
 		return rowError{fmt.Errorf("%s is the code of a third-party platform", r.site)}
 	}
 	site.Action = "joined"
+	if member.Name != "" && member.Name != r.name {
+		site.Name = member.Name
+		site.Note = fmt.Sprintf("it stays named %s: only the key name in its own configuration changes that",
+			member.Name)
+	}
 	e.Parent = cmp.Or(im.cfg.Tree.Document().Place(r.site).Parent, identity.Site(member.Parent))
 	if parent, _ := im.directory.findParent(r); r.parent != "" && parent != e.Parent {
 		site.Note = fmt.Sprintf("it stays below %s: only fengsui topology move changes that", e.Parent)

@@ -211,6 +211,7 @@ func explainDelay(code identity.Site, parent api.TopologySite, age time.Duration
 func (s *Service) describe(snap *snapshot, e *entry) (site Site, err error) {
 	site = Site{Site: e.ID, Name: e.Name, Parent: e.Parent.String()}
 	if member, isMember := snap.tree[identity.Site(e.ID)]; isMember {
+		site.Name = cmp.Or(member.Name, e.Name)
 		site.State = StateJoined
 		if len(member.Nodes) == 0 && member.Link != "online" && member.Link != "offline" {
 			site.State = StateEnrolled
@@ -254,6 +255,7 @@ func (s *Service) List(ctx context.Context) ([]Site, error) {
 			continue
 		}
 		site.Site = invite.GetSite()
+		site.Name = cmp.Or(invite.GetName(), site.Name)
 		site.Parent = s.cfg.Site.String()
 		site.State = StateInvited
 		site.Expires = expires
@@ -302,6 +304,7 @@ func (s *Service) Withdraw(ctx context.Context, code identity.Site) (Site, error
 		if err := s.cfg.Register.WithdrawInvite(ctx, invite.GetId()); err != nil {
 			return Site{}, err
 		}
+		site.Name = cmp.Or(site.Name, invite.GetName())
 		wasOpen = true
 	}
 	if !wasOpen {

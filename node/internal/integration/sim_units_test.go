@@ -149,8 +149,12 @@ func TestTheMostSpecificOwnerGetsAnAlert(t *testing.T) {
 		second.wantOwnTargets("", "10.60.1.77", "10.60.1.200")
 
 		operator.importRows("assets", "name,ip,unit", "HOSTED,10.60.1.77,第01局", "NEW,10.60.2.1,第02局")
-		first.wantOwnTargets("", "10.60.1.5", "10.60.1.6", "10.60.1.77")
-		second.wantOwnTargets("", "10.60.1.200", "10.60.2.1")
+		s.pass(2 * time.Second)
+		city.attack("after the handover", "10.60.1.77")
+		first.wantOwnTargets("probe", "10.60.1.5", "10.60.1.6")
+		first.wantOwnTargets("handover", "10.60.1.77")
+		second.wantOwnTargets("probe", "10.60.1.77", "10.60.1.200", "10.60.2.1")
+		second.wantOwnTargets("handover")
 	})
 }
 

@@ -153,8 +153,11 @@ var remedies = map[string]api.Wording{
 		ZH: "开启内置检测（fengsui builtin on），或下发规则集",
 		EN: "turn on built-in detection with fengsui builtin on, or issue a rule set",
 	},
-	"no_notification": {ZH: "在该站点添加通知通道和接收人", EN: "add a notification channel and its recipients there"},
-	"nobody_on_duty":  {ZH: "在该站点排定值班表", EN: "fill in the duty roster there"},
+	"no_notification": {
+		ZH: "该站点须有通知通道，值班人员须登记手机号或邮箱",
+		EN: "the site needs a notification channel, and a number or mail address for those on duty",
+	},
+	"nobody_on_duty": {ZH: "在该站点排定值班表", EN: "fill in the duty roster there"},
 }
 
 func remedyFor(id string) api.Wording {

@@ -36,7 +36,7 @@ func (t *Tree) Invite(ctx context.Context, r api.InviteRequest) (api.Invite, err
 	if r.Purpose == "site" {
 		site, err := identity.ParseSite(r.Site)
 		if err != nil {
-			return api.Invite{}, api.Problemf(api.CodeBadRequest, "", "site: %v", err)
+			return api.Invite{}, api.Problemf(api.CodeBadRequest, "", "%v", err)
 		}
 		if err := t.checkNoPlatformOverlap(site); err != nil {
 			return api.Invite{}, err

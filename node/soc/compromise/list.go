@@ -130,8 +130,8 @@ type HostFilter struct {
 	StillIsolated bool `query:"still_isolated" doc:"only closed hosts whose isolation has not been lifted"`
 }
 
-// Owns reports whether a caller may see the host at an address of this site. A nil Owns allows all hosts of all sites.
-type Owns func(netip.Addr) bool
+// Owns reports whether an address of this site was the caller's at a time. A nil Owns allows all hosts of all sites.
+type Owns func(netip.Addr, time.Time) bool
 
 // HostList is a page of hosts, the most urgent first.
 type HostList struct {
@@ -262,8 +262,13 @@ func (svc *Service) EachOpenVerdict(visit func(address netip.Addr, name, certain
 	})
 }
 
+// isOwned reports whether a host's findings lie in the time in which its address was the caller's.
 func (svc *Service) isOwned(h *host, owns Owns) bool {
-	return owns == nil || h.site == svc.cfg.Site && h.address().IsValid() && owns(h.address())
+	if owns == nil {
+		return true
+	}
+	address := h.address()
+	return h.site == svc.cfg.Site && address.IsValid() && owns(address, h.verdict.first) && owns(address, h.verdict.last)
 }
 
 func (f *HostFilter) matches(v *verdict) bool {

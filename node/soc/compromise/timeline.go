@@ -399,7 +399,7 @@ func (ix *index) findParty(p *StoryParty) *host {
 func (svc *Service) addVerdicts(steps []StoryStep, owns Owns) error {
 	return svc.read(func(ix *index) {
 		link := func(p *StoryParty) {
-			if address, _ := netip.ParseAddr(p.Address); owns != nil && !p.Self && !owns(address) {
+			if address, _ := netip.ParseAddr(p.Address); owns != nil && !p.Self && !owns(address, time.Now()) {
 				p.Name = ""
 				return
 			}

@@ -280,7 +280,12 @@ func TestUnitSeesOnlyItsOwnHosts(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
 		s.hosts.join("web1", server)
 		s.raise(checkIn(workstation), checkIn(server), remoteExecution(workstation, server))
-		owns := func(address netip.Addr) bool { return address.String() == workstation }
+		now := time.Now()
+		takenOver := func(_ netip.Addr, at time.Time) bool { return at.After(now) }
+		if list := must(s.List(t.Context(), HostFilter{}, takenOver)); len(list.Hosts) != 0 {
+			t.Errorf("a unit that has just taken the addresses over sees %d hosts, want none", len(list.Hosts))
+		}
+		owns := func(address netip.Addr, _ time.Time) bool { return address.String() == workstation }
 		if list := must(s.List(t.Context(), HostFilter{}, owns)); len(list.Hosts) != 1 || list.Counts.Compromised != 1 {
 			t.Errorf("the unit sees %+v, want one host", list)
 		}

@@ -165,14 +165,15 @@ func (v *View) FiledAs(unit, as string) []*Person {
 	return filterSlice(v.staff[unit], func(p *Person) bool { return p.FiledRole == as })
 }
 
-// Acting returns the person with the given ID, or the deputy if the person is away at that time. It returns nil if both
-// are away.
-func (v *View) Acting(id string, at time.Time) *Person {
+// Acting returns the person with the given ID, or the deputy if the person is away at that time or has left. It returns
+// nil if neither is available.
+func (v *View) Acting(id string, at time.Time, hasLeft func(*Person) bool) *Person {
+	isAvailable := func(p *Person) bool { return p != nil && !p.AwayUntil.After(at) && !hasLeft(p) }
 	p := v.persons[id]
-	if p != nil && p.AwayUntil.After(at) {
+	if p != nil && !isAvailable(p) {
 		p = v.persons[p.Deputy]
 	}
-	if p == nil || p.AwayUntil.After(at) {
+	if !isAvailable(p) {
 		return nil
 	}
 	return p

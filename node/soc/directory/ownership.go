@@ -8,7 +8,10 @@ import (
 
 // Owner is the owner of an address: either a unit (a monitored organization), given by its ID, or a group of user
 // accounts, given by its name. Exactly one field is set.
-type Owner struct{ Unit, Group string }
+type Owner struct {
+	Unit  string `json:"unit,omitempty"`
+	Group string `json:"group,omitempty"`
+}
 
 // Ownership maps addresses to their owners. The most specific claim wins: a registered asset beats any network, and a
 // longer prefix beats a shorter one. Owners that claim the same network share it. An Ownership is immutable, and a nil
@@ -19,6 +22,11 @@ type Ownership struct {
 	lengths4 []int // prefix lengths that occur among the IPv4 networks, ascending
 	lengths6 []int
 	claims   map[Owner][]netip.Prefix // networks first, then assets by address
+
+	// Only [Service.LoadOwnership] sets these.
+	claimsOverTime  map[claim]*claimHistory
+	lengthsOverTime []int           // prefix lengths that occur in claimsOverTime, ascending
+	unsaved         []*claimHistory // the handovers that the ledger lacks
 }
 
 // Ownership returns the owners of addresses according to the directory's units and assets, and to groupNetworks, which
@@ -122,7 +130,7 @@ func (o *Ownership) Claims(owner Owner) []netip.Prefix {
 // IsEmpty reports whether no address has an owner.
 func (o *Ownership) IsEmpty() bool { return o == nil || len(o.claims) == 0 }
 
-// Equal reports whether both hold the same claims, and so give every address the same owners.
+// Equal reports whether both hold the same claims, and so give every address the same owners at every time.
 func (o *Ownership) Equal(other *Ownership) bool {
 	if o == other {
 		return true
@@ -131,5 +139,6 @@ func (o *Ownership) Equal(other *Ownership) bool {
 		return o.IsEmpty() && other.IsEmpty()
 	}
 	return maps.EqualFunc(o.networks, other.networks, slices.Equal) &&
-		maps.EqualFunc(o.assets, other.assets, slices.Equal)
+		maps.EqualFunc(o.assets, other.assets, slices.Equal) &&
+		maps.EqualFunc(o.claimsOverTime, other.claimsOverTime, (*claimHistory).hasSameTenures)
 }

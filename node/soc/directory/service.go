@@ -48,6 +48,7 @@ type Service struct {
 	cfg            Config
 	copies         *docstore.Collection[*entryCopy] // the entries that the sites below have filed
 	bookmarks      *docstore.Collection[*bookmark]
+	claims         *docstore.Collection[*claimHistory]
 	refusedFilings atomic.Uint64
 
 	mu                sync.Mutex
@@ -66,6 +67,7 @@ func New(cfg Config) *Service {
 		cfg:       cfg,
 		copies:    docstore.Open[*entryCopy](cfg.Docs, "filed entries", copiesMax),
 		bookmarks: docstore.Open[*bookmark](cfg.Docs, "bookmarks", 2),
+		claims:    docstore.Open[*claimHistory](cfg.Docs, "owners of addresses", claimsMax),
 	}
 	svc.Units = &Units{newEntryList(svc, "unit", unitsMax, func() Entry { return &Unit{} })}
 	svc.Persons = &Persons{newEntryList(svc, "person", personsMax, func() Entry { return &Person{} })}

@@ -1,6 +1,7 @@
 package dispatch
 
 import (
+	"context"
 	"maps"
 	"net/netip"
 	"slices"
@@ -16,6 +17,7 @@ type ownershipCache struct {
 	mu            sync.Mutex
 	view          *directory.View
 	groupNetworks map[string][]netip.Prefix
+	handovers     uint64
 	ownership     *directory.Ownership
 }
 
@@ -34,12 +36,32 @@ func (svc *Service) Ownership() (*directory.Ownership, error) {
 	if err != nil {
 		return nil, err
 	}
-	if view != cache.view || !maps.EqualFunc(groupNetworks, cache.groupNetworks, slices.Equal) {
-		cache.view = view
-		cache.groupNetworks = groupNetworks
-		cache.ownership = view.Ownership(groupNetworks)
+	handovers, err := svc.Directory.CountHandovers()
+	if err != nil {
+		return nil, err
 	}
-	return cache.ownership, nil
+	hasSameNetworks := maps.EqualFunc(groupNetworks, cache.groupNetworks, slices.Equal)
+	if view == cache.view && handovers == cache.handovers && hasSameNetworks {
+		return cache.ownership, nil
+	}
+	ownership, err := svc.Directory.LoadOwnership(view, groupNetworks, time.Now())
+	if err != nil {
+		return nil, err
+	}
+	cache.view = view
+	cache.groupNetworks = groupNetworks
+	cache.handovers = handovers
+	cache.ownership = ownership
+	return ownership, nil
+}
+
+// saveHandovers records when addresses have changed their owners.
+func (svc *Service) saveHandovers(ctx context.Context) error {
+	ownership, err := svc.Ownership()
+	if err != nil {
+		return err
+	}
+	return svc.Directory.SaveHandovers(ctx, ownership)
 }
 
 // OwnersFor returns the account's unit and groups as owners. Their addresses count as the account's own.

@@ -2,6 +2,7 @@ package dispatch
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"net/netip"
 	"sync"
@@ -75,16 +76,15 @@ func New(cfg Config) *Service {
 		Logger:   cfg.Logger,
 	})
 	svc.Duty = duty.New(cfg.Docs, svc.Directory.View)
+	svc.Duty.ListInactive = svc.listInactiveAccounts
 	svc.Notifier = notify.New(notify.Config{
 		Site:    cfg.Name,
 		Docs:    cfg.Docs,
 		People:  svc.Directory.View,
 		Duty:    svc.Duty,
 		Members: svc.accountsByGroup,
-
-		ListStopped: svc.listStoppedAccounts,
-		Plan:        svc.notifyPlan,
-		Logger:      cfg.Logger,
+		Plan:    svc.notifyPlan,
+		Logger:  cfg.Logger,
 	})
 	return svc
 }
@@ -97,13 +97,13 @@ func (svc *Service) accountNames() (names []string, err error) {
 	return names, err
 }
 
-func (svc *Service) listStoppedAccounts() map[string]bool {
+func (svc *Service) listInactiveAccounts() map[string]bool {
 	accounts, _ := svc.cfg.Accounts() // a message that cannot be checked is still sent
-	stopped := map[string]bool{}
+	inactive := map[string]bool{}
 	for _, a := range accounts {
-		stopped[a.Name] = a.Stopped != ""
+		inactive[a.Name] = !a.IsActive()
 	}
-	return stopped
+	return inactive
 }
 
 func (svc *Service) accountsByGroup() map[string][]string {
@@ -115,8 +115,7 @@ func (svc *Service) accountsByGroup() map[string][]string {
 	members := map[string][]string{}
 	for _, a := range accounts {
 		for _, group := range a.Groups {
-			// Stopped is the reason why an account is disabled, and is empty for an enabled account.
-			if a.Stopped == "" {
+			if a.IsActive() {
 				members[group] = append(members[group], a.Name)
 			}
 		}
@@ -171,9 +170,13 @@ func (svc *Service) Run(ctx context.Context) error {
 	return nil
 }
 
-// syncDirectory copies the directory entries that the sites below have reported (Collect), and reports this site's
-// changes to its parent (File).
 func (svc *Service) syncDirectory(ctx context.Context) error {
+	return errors.Join(svc.saveHandovers(ctx), svc.exchangeFilings(ctx))
+}
+
+// exchangeFilings copies the directory entries that the sites below have reported (Collect), and reports this site's
+// changes to its parent (File).
+func (svc *Service) exchangeFilings(ctx context.Context) error {
 	if err := svc.Directory.Collect(ctx, svc.cfg.ReadFilings); err != nil {
 		return err
 	}

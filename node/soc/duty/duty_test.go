@@ -90,3 +90,20 @@ func TestWhatIsHandedOverStaysUntilItIsDone(t *testing.T) {
 		t.Errorf("it is still open: %v", err)
 	}
 }
+
+func TestTheDaysOfADeletedPersonAreVacant(t *testing.T) {
+	docs := docstoretest.New(t)
+	people := directorytest.County(t, docs)
+	svc := New(docs, people.View)
+	roster := Roster{From: formatDate(time.Now().Add(day)), Shifts: []Shift{officers("08:00", "lin", "chen")}}
+	sure(0, svc.SetRoster(t.Context(), roster))
+	sure(0, people.Persons.Remove(t.Context(), "lin"))
+
+	latest := sure(svc.Latest())
+	if got := fmt.Sprintf("%q", latest.Shifts[0].Assignments[0].Persons); got != `["" "chen"]` {
+		t.Errorf("the roster has %s, want a vacancy and chen", got)
+	}
+	if err := svc.SetRoster(t.Context(), *latest); err != nil {
+		t.Errorf("the roster cannot be saved as it is shown: %v", err)
+	}
+}

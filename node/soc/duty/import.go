@@ -70,7 +70,7 @@ func (svc *Service) Import(ctx context.Context, content []byte, mapping table.Ma
 	updated := tableSchedule.merge(existing, rosters)
 	out.Roster = rosters[0]
 	out.Weekly = tableSchedule.weekly
-	out.Watches = tableSchedule.watches(people, updated, swaps)
+	out.Watches = tableSchedule.watches(staff{people, svc.NewLeftCheck()}, updated, swaps)
 	out.Notes = append(out.Notes, tableSchedule.notes...)
 	if dryRun {
 		return out, nil
@@ -104,7 +104,7 @@ func (svc *Service) ImportRoster(ctx context.Context, r Roster, dryRun bool) (Im
 		return Imported{}, err
 	}
 	from := timeAt(r.From, r.Shifts[0].Start)
-	week := watchesOf(people, map[string]*Roster{r.From: &r}, swaps, from, from.Add(7*day))
+	week := watchesOf(staff{people, svc.NewLeftCheck()}, map[string]*Roster{r.From: &r}, swaps, from, from.Add(7*day))
 	return Imported{Roster: &r, Watches: week, Applied: !dryRun, Faults: []Fault{}, Notes: []string{}}, nil
 }
 
@@ -276,7 +276,7 @@ func (r *Roster) isStaffed() bool {
 }
 
 // watches returns the shifts of the table's days as they will be after the import.
-func (s *schedule) watches(people *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
+func (s *schedule) watches(people staff, rosters map[string]*Roster, swaps map[string]*storedSwap) []Watch {
 	list := slices.DeleteFunc(watchesOf(people, rosters, swaps, s.days[0], s.days[len(s.days)-1].Add(day)),
 		func(w Watch) bool {
 			_, inTable := slices.BinarySearchFunc(s.days, timeAt(formatDate(w.Start), "00:00"), time.Time.Compare)

@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
 	"fengsui/analyze/document/usertext"
@@ -103,6 +104,9 @@ func (w *Watch) Holder(post string) string {
 
 // Service stores the rosters and the duty log of a site.
 type Service struct {
+	// ListInactive returns the names of the accounts that are stopped or have expired.
+	ListInactive func() map[string]bool
+
 	store         *docstore.Store
 	loadDirectory func() (*directory.View, error)
 	rosters       *docstore.Collection[*Roster]
@@ -113,6 +117,7 @@ type Service struct {
 // New returns a Service.
 func New(s *docstore.Store, people func() (*directory.View, error)) *Service {
 	return &Service{
+		ListInactive:  func() map[string]bool { return nil },
 		store:         s,
 		loadDirectory: people,
 		rosters:       docstore.Open[*Roster](s, "rosters", rostersMax),
@@ -129,11 +134,41 @@ func timeAt(date, timeOfDay string) time.Time {
 	return t
 }
 
-// Latest returns the roster that begins last, or nil if there is none.
+// NewLeftCheck returns a function that reports whether a person's account is stopped or has expired. Such a person
+// takes no shift, and must learn of no host or address. The function reads the accounts once, when it first needs them.
+func (svc *Service) NewLeftCheck() func(*directory.Person) bool {
+	listInactive := sync.OnceValue(svc.ListInactive)
+	return func(p *directory.Person) bool { return p != nil && p.Account != "" && listInactive()[p.Account] }
+}
+
+// Latest returns the roster that begins last, or nil if there is none. The days of a deleted person are vacant in it.
 func (svc *Service) Latest() (*Roster, error) {
+	v, errPeople := svc.loadDirectory()
 	all, err := svc.rosters.All()
 	const farFuture = "9999-12-31"
-	return inForce(all, farFuture), err
+	stored := inForce(all, farFuture)
+	if err = errors.Join(err, errPeople); err != nil || stored == nil {
+		return nil, err
+	}
+	latest := *stored
+	latest.Shifts = slices.Clone(stored.Shifts)
+	for i, shift := range stored.Shifts {
+		latest.Shifts[i].Assignments = slices.Clone(shift.Assignments)
+		for j, assignment := range shift.Assignments {
+			latest.Shifts[i].Assignments[j].Persons = vacateUnknown(v, assignment.Persons)
+		}
+	}
+	return &latest, nil
+}
+
+func vacateUnknown(v *directory.View, ids []string) []string {
+	ids = slices.Clone(ids)
+	for i, id := range ids {
+		if v.Person(id) == nil {
+			ids[i] = ""
+		}
+	}
+	return ids
 }
 
 // inForce returns the last roster that begins on or before date, or nil. all is keyed by start date.
@@ -265,12 +300,16 @@ func (svc *Service) Watches(from, to time.Time) ([]Watch, error) {
 	if err = errors.Join(err, errPeople, errSwaps); err != nil {
 		return nil, err
 	}
-	return watchesOf(v, rosters, swaps, from, to), nil
+	return watchesOf(staff{v, svc.NewLeftCheck()}, rosters, swaps, from, to), nil
 }
 
-func watchesOf(
-	v *directory.View, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time,
-) []Watch {
+// staff holds the persons who may take a shift.
+type staff struct {
+	*directory.View
+	hasLeft func(*directory.Person) bool
+}
+
+func watchesOf(v staff, rosters map[string]*Roster, swaps map[string]*storedSwap, from, to time.Time) []Watch {
 	list, now := []Watch{}, time.Now()
 	// Look beyond both ends of the interval, because a shift can span midnight.
 	for at := from.Add(-day); at.Before(to.Add(2 * day)); at = at.Add(day) {
@@ -304,7 +343,7 @@ func watchesOf(
 // resolveHolder returns the holder of the assignment's post in w. That is the person whose turn it is, unless a swap or
 // an absence applies.
 func (w *Watch) resolveHolder(
-	v *directory.View, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
+	v staff, assignment Assignment, daysSinceStart int, swap *storedSwap, now time.Time,
 ) PostHolder {
 	planned := ""
 	if len(assignment.Persons) > 0 {
@@ -316,8 +355,7 @@ func (w *Watch) resolveHolder(
 	}
 	p := v.Person(id)
 	if w.End.After(now) { // current absences do not apply to past watches
-		// Acting returns the person, or a deputy if the person is absent.
-		p = v.Acting(id, w.Start)
+		p = v.Acting(id, w.Start, v.hasLeft)
 	}
 	if p == nil {
 		return PostHolder{Post: assignment.Post}

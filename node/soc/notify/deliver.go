@@ -230,9 +230,13 @@ func (n *Notifier) sendBatch(ctx context.Context, s *snapshot, c *Channel, b bat
 	var posting task.Group
 	for i, dd := range b.deliveries {
 		posting.Go(func() {
-			if c.isClosedTo(dd) {
+			switch {
+			case c.isClosedTo(dd):
 				dd.err = fmt.Errorf("%w: the channel was switched off or removed", gateway.ErrRefused)
-			} else {
+			// A later round, or the end of the quiet hours, may come long after the recipients were chosen.
+			case s.hasLeft(s.directory.Person(dd.deliveryIn(dd.notice).Person)):
+				dd.err = fmt.Errorf("%w: the person's account is stopped or has expired", gateway.ErrRefused)
+			default:
 				dd.err = n.cfg.Post(&c.Gateway, ctx, s.gatewayMessage(n.cfg.Site, dd))
 			}
 			dd.ended = time.Now()

@@ -35,9 +35,7 @@ type Config struct {
 	People  func() (*directory.View, error)
 	Duty    *duty.Service
 	Members func() map[string][]string // the accounts of each group
-	// ListStopped returns the names of the accounts that are stopped. It may be nil.
-	ListStopped func() map[string]bool
-	Logger      *slog.Logger
+	Logger  *slog.Logger
 
 	Plan func() plan.Notify // returns the notification settings of the emergency plan in force; nil means no settings
 
@@ -99,10 +97,7 @@ func (n *Notifier) loadSnapshot() (*snapshot, error) {
 		now:             time.Now().UTC(),
 		groupMembers:    sync.OnceValue(n.cfg.Members),
 		escalationPosts: n.cfg.Plan().Then, // the posts that are called, in order, if nobody confirms
-	}
-	s.stopped = func() map[string]bool { return nil }
-	if n.cfg.ListStopped != nil {
-		s.stopped = sync.OnceValue(n.cfg.ListStopped)
+		hasLeft:         n.cfg.Duty.NewLeftCheck(),
 	}
 	var errs [4]error
 	s.directory, errs[0] = n.cfg.People()

@@ -41,7 +41,7 @@ type snapshot struct {
 	directory       *directory.View
 	shift           *duty.Watch
 	groupMembers    func() map[string][]string // returns the account names in each account group
-	stopped         func() map[string]bool     // returns the names of the stopped accounts
+	hasLeft         func(*directory.Person) bool
 	rules           *Rules
 	channels        []*Channel
 	escalationPosts []string // the posts to which the emergency plan escalates after the duty officer
@@ -73,7 +73,7 @@ func (s *snapshot) parties(a Address) (list []party) {
 	case person != nil:
 		// Acting returns the person, or their deputy while they are away. If neither is available, the person is
 		// notified anyway.
-		if acting := cmp.Or(s.directory.Acting(person.ID, s.now), person); !s.hasLeft(acting) {
+		if acting := cmp.Or(s.directory.Acting(person.ID, s.now, s.hasLeft), person); !s.hasLeft(acting) {
 			p.addRound("", personRecipient(acting))
 		}
 		p.addRound("deputy", s.actingRecipients(s.directory.Person(person.Deputy))...)
@@ -130,21 +130,11 @@ func (s *snapshot) actingRecipients(people ...*directory.Person) (list []Recipie
 		if p == nil {
 			continue
 		}
-		if s.hasLeft(p) {
-			p = s.directory.Acting(p.Deputy, s.now)
-		} else {
-			p = s.directory.Acting(p.ID, s.now)
-		}
-		if p != nil && !s.hasLeft(p) {
-			list = append(list, personRecipient(p))
+		if acting := s.directory.Acting(p.ID, s.now, s.hasLeft); acting != nil {
+			list = append(list, personRecipient(acting))
 		}
 	}
 	return list
-}
-
-// hasLeft reports whether a person's account is stopped. Such a person must learn of no host or address.
-func (s *snapshot) hasLeft(p *directory.Person) bool {
-	return p.Account != "" && s.stopped()[p.Account]
 }
 
 // startNextRound starts the next round of a notice, or marks the notice unanswered if no round is left.

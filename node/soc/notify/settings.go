@@ -209,7 +209,7 @@ func (n *Notifier) SetChannel(ctx context.Context, c Channel, isOperator bool) e
 	}
 	// Validate only a new or changed gateway, so that an invalid one that an earlier release stored can still be
 	// switched on and off.
-	if err := c.Check(); err != nil && (old == nil || old.Gateway != c.Gateway) {
+	if err := cmp.Or(c.Check(), c.CheckAddresses()); err != nil && (old == nil || old.Gateway != c.Gateway) {
 		return docstore.Invalidf("%v", err)
 	}
 	auditText := "saved: " + c.Kind

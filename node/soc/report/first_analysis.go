@@ -110,11 +110,11 @@ func (b specialBuilder) listAttacks(ctx context.Context) (attacks []triage.Attac
 		partial = timeutil.Later(partial, b.RetentionStart())
 	}
 	if b.unit != nil {
-		isOwn := func(text string) bool {
-			address, err := netip.ParseAddr(text)
-			return err == nil && b.unit.Owns(address)
-		}
 		groups = slices.DeleteFunc(groups, func(g *triage.Group) bool {
+			isOwn := func(text string) bool {
+				address, err := netip.ParseAddr(text)
+				return err == nil && b.unit.OwnedSince(address, g.First)
+			}
 			return g.Origin != b.Site || !slices.ContainsFunc([]string{g.Attacker, g.Victim, g.Source, g.Target}, isOwn)
 		})
 	}

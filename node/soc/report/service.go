@@ -46,6 +46,8 @@ type Service struct {
 
 	Registers RecordStore
 	Directory func() (*directory.View, error)
+	// Ownership says when addresses have changed hands. It may be nil.
+	Ownership func() (*directory.Ownership, error)
 	// Staff lists the active accounts that may work on reports.
 	Staff func() ([]Caller, error)
 

@@ -32,7 +32,12 @@ func (svc *Service) FindUnit(idOrName string) (*stats.Unit, error) {
 	if err != nil {
 		return nil, err
 	}
-	return stats.NewUnit(view, idOrName)
+	unit, err := stats.NewUnit(view, idOrName)
+	if err != nil || svc.Ownership == nil {
+		return unit, err
+	}
+	unit.Handovers, err = svc.Ownership()
+	return unit, err
 }
 
 func (h *Head) isForUnit() bool { return h.Unit.ID != "" }

@@ -105,8 +105,8 @@ func (t *tally) countAttacks(ctx context.Context) (*Attacks, error) {
 // countKinds returns the most frequent kinds among the groups of the period.
 func (t *tally) countKinds(ctx context.Context) (_ []Value, err error) {
 	if t.unit != nil {
-		err = t.view.EachAttack(ctx, t.selectDays(), func(_ daily.SiteDay, a *daily.Attack) {
-			if t.concernsOnlyUnit(a) {
+		err = t.view.EachAttack(ctx, t.selectDays(), func(key daily.SiteDay, a *daily.Attack) {
+			if t.concernsOnlyUnit(key.Day, a) {
 				t.kinds[a.Kind]++
 			}
 		})
@@ -131,24 +131,28 @@ func listMostFrequent(counts map[string]int64) (list []Value) {
 }
 
 // concernsOnlyUnit reports whether a group is about a host of the counted unit, and no other unit has attacked it.
-func (t *tally) concernsOnlyUnit(a *daily.Attack) bool {
+func (t *tally) concernsOnlyUnit(day daily.Day, a *daily.Attack) bool {
 	ownHost := a.Victim
 	if a.Flags.Has(daily.Outbound) {
 		ownHost = a.Attacker
 	}
-	return t.unit.findOwner(ownHost) == t.unit.ID && cmp.Or(t.unit.findOwner(a.Attacker), t.unit.ID) == t.unit.ID
+	isOwn := t.unit.OwnedSince(ownHost, day.Start().Add(a.Last))
+	return isOwn && cmp.Or(t.unit.findOwner(a.Attacker), t.unit.ID) == t.unit.ID
 }
 
 // isOutsideAttack reports whether a group has an outside attacker and, for a unit, one of its hosts as the victim.
-func (t *tally) isOutsideAttack(site identity.Site, a *daily.Attack) bool {
+func (t *tally) isOutsideAttack(key daily.SiteDay, a *daily.Attack) bool {
 	if !a.Flags.Has(daily.FromOutside) {
 		return false
 	}
-	if t.isAttacker != nil && !t.isAttacker(a.DescribeContact(site)) {
+	if t.isAttacker != nil && !t.isAttacker(a.DescribeContact(key.Site)) {
 		return false
 	}
+	if t.unit == nil {
+		return true
+	}
 	// The attacker's address may have been registered for a unit since the alert.
-	return t.unit == nil || t.unit.findOwner(a.Victim) == t.unit.ID && t.unit.findOwner(a.Attacker) == ""
+	return t.unit.OwnedSince(a.Victim, key.Day.Start().Add(a.Last)) && t.unit.findOwner(a.Attacker) == ""
 }
 
 // siteName returns the name of a site, or its code if it has left the tree.

@@ -108,7 +108,7 @@ func (t *tally) findBlockedAttackersOfUnit(ctx context.Context, orders []BlockOr
 	days.From = days.From.Add(-attributionWindow)
 	return hasAttacked, t.view.EachAttack(ctx, days, func(key daily.SiteDay, a *daily.Attack) {
 		address := a.Attacker.String()
-		if _, hasOrder := hasAttacked[address]; hasOrder && t.isOutsideAttack(key.Site, a) {
+		if _, hasOrder := hasAttacked[address]; hasOrder && t.isOutsideAttack(key, a) {
 			hasAttacked[address] = true
 		}
 	})

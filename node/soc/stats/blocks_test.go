@@ -91,7 +91,7 @@ func TestTheVerdictsDecideWhoIsAnAttacker(t *testing.T) {
 		{"440106", daily.Attack{Attacker: controller}, false},
 		{"440111", daily.Attack{Attacker: baidu, Flags: daily.FromOutside}, true},
 	} {
-		if got := counted.isOutsideAttack(tc.site, &tc.attack); got != tc.want {
+		if got := counted.isOutsideAttack(daily.SiteDay{Site: tc.site}, &tc.attack); got != tc.want {
 			t.Errorf("isOutsideAttack(%s, %+v) = %t, want %t", tc.site, tc.attack, got, tc.want)
 		}
 	}

@@ -31,7 +31,7 @@ func (t *tally) describeParties(ctx context.Context, out *Attacks, r *ranking) e
 	}
 	samples := map[hostKey]victimSample{}
 	err := t.checkEachAttack(ctx, func(key daily.SiteDay, a *daily.Attack) {
-		if !a.Victim.IsValid() || !t.isOutsideAttack(key.Site, a) {
+		if !a.Victim.IsValid() || !t.isOutsideAttack(key, a) {
 			return
 		}
 		victim := hostKey{key.Site, a.Victim.As16()}

@@ -129,7 +129,7 @@ func (s *share) contains(address addressKey) bool {
 }
 
 func (s *share) addAttack(key daily.SiteDay, a *daily.Attack) {
-	if s.isTooLarge || !s.tally.isOutsideAttack(key.Site, a) {
+	if s.isTooLarge || !s.tally.isOutsideAttack(key, a) {
 		return
 	}
 	if key.Site != s.site {

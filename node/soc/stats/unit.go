@@ -10,6 +10,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"time"
 
 	"fengsui/cascade/query"
 	"fengsui/cascade/wire"
@@ -27,6 +28,8 @@ var ErrUnit = errors.New("this site has no such unit")
 // *Unit stands for the whole subtree.
 type Unit struct {
 	cases.Unit
+	// Handovers knows who had the unit's addresses before it. If it is nil, nobody did.
+	Handovers *directory.Ownership
 	directory *directory.View
 	hideNames *strings.Replacer
 }
@@ -67,6 +70,11 @@ func NewUnit(view *directory.View, idOrName string) (*Unit, error) {
 
 // Owns reports whether an address of this site belongs to the unit.
 func (u *Unit) Owns(address netip.Addr) bool { return u.directory.UnitAt(address.Unmap()) == u.ID }
+
+// OwnedSince reports whether an address belongs to the unit, and was not another's at a time.
+func (u *Unit) OwnedSince(address netip.Addr, at time.Time) bool {
+	return u.findOwner(address) == u.ID && !u.Handovers.HasChangedHands(address, at)
+}
 
 // ownerOf returns the ID of the unit that owns an address. It is empty if none does, or if the text is no address.
 func (u *Unit) ownerOf(text string) string {

@@ -98,7 +98,8 @@ func (in *Index) Page(ctx context.Context, q Query) (api.OwnAlerts, error) {
 }
 
 func (e *entry) belongsToAny(ownership *directory.Ownership, owners []directory.Owner) bool {
-	return ownership.BelongsToAny(e.source, owners) || ownership.BelongsToAny(e.target, owners)
+	at := time.Unix(0, e.nanos)
+	return ownership.BelongedToAny(e.source, at, owners) || ownership.BelongedToAny(e.target, at, owners)
 }
 
 // listNetworks returns the networks that belong to the owners, without duplicates.

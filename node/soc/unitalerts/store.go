@@ -6,6 +6,7 @@ import (
 	"net/netip"
 	"slices"
 	"strings"
+	"time"
 
 	"fengsui/analyze/alert"
 	"fengsui/cascade/journal"
@@ -110,8 +111,8 @@ func (s *store) add(e entry) {
 	if e.nanos < s.since || !hasAddress {
 		return
 	}
-	sourceOwners := s.ownership.OwnersOf(e.source)
-	targetOwners := s.ownership.OwnersOf(e.target)
+	sourceOwners := s.ownership.OwnersAt(e.source, time.Unix(0, e.nanos))
+	targetOwners := s.ownership.OwnersAt(e.target, time.Unix(0, e.nanos))
 	// An alert without an owner is kept only so that redistribute can assign it later. That is no longer possible once
 	// entries have been evicted.
 	if len(sourceOwners)+len(targetOwners) == 0 && !s.hasEvicted {

@@ -83,13 +83,32 @@ func (s *Store) Commit(ctx context.Context, object, action string, changes ...Ch
 		s.Registry.countRefusal(err, cmd.Writes)
 		return fmt.Errorf("%w: %w", ErrFull, err)
 	case errors.Is(err, &ledger.Refusal{Code: codeChanged}):
-		err = fmt.Errorf("%w: %w", ErrChanged, err)
+		err = &conflictError{refusal: err, isNew: len(cmd.Writes) == 1 && cmd.Writes[0].isCreation()}
 	case err != nil:
 		return err
 	}
 	s.WaitApplied(ctx) // also after a conflict, so that a retry reads the new version
 	return err
 }
+
+// conflictError says in a user's words why the version of a document did not match. It is an ErrChanged.
+type conflictError struct {
+	refusal error
+	isNew   bool
+}
+
+var errNameTaken = errors.New("that name is taken: choose another, or change the entry that has it")
+
+func (e *conflictError) Error() string {
+	if e.isNew {
+		return errNameTaken.Error()
+	}
+	return ErrChanged.Error()
+}
+
+func (e *conflictError) Unwrap() []error { return []error{ErrChanged, e.refusal} }
+
+func (w write) isCreation() bool { return w.FromVersion == 0 && w.Sealed != nil }
 
 func (s *Store) buildCommand(object, action string, changes []Change) (command, error) {
 	cmd := command{Object: object, Action: action}

@@ -54,14 +54,15 @@ export const hasLoadedClocks = computed(() => dueByKind.size === pollSchedules.l
 /** The warnings in force, most severe first. */
 export const warningsInForce = shallowRef<CaseRow[]>([])
 
+// A toast reports that the user has completed an action, so each toast triggers an immediate reload.
+const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) =>
+  watch(lastToast, useLoad(load, { every }).refresh)
+
 /** Keeps `openClocks` and `warningsInForce` current. */
 export function watchCases() {
+  watchWarnings()
   dueByKind.clear()
-  warningsInForce.value = []
   if (!hasRight('cases')) return
-  // A toast reports that the user has completed an action, so each toast triggers an immediate reload.
-  const poll = (every: number, load: (o: CallOptions) => Promise<unknown>) =>
-    watch(lastToast, useLoad(load, { every }).refresh)
   for (const { kind, every } of pollSchedules)
     poll(every, async (o) =>
       dueByKind.set(
@@ -69,6 +70,12 @@ export function watchCases() {
         await unwrap(client.GET('/api/v1/cases/due', { ...o, params: { query: { kind, limit: 100 } } })),
       ),
     )
+}
+
+/** Keeps `warningsInForce` current. */
+export function watchWarnings() {
+  warningsInForce.value = []
+  if (!hasRight('cases')) return
   poll(15_000, async (o) => {
     const { rows } = await unwrap(
       client.GET('/api/v1/cases', { ...o, params: { query: { kind: 'warning', state: 'open' } } }),

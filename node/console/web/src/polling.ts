@@ -27,7 +27,7 @@ function watchRequests() {
 
 /**
  * Polls the data that all pages share: the tree of sites, the counts above, the deadlines of cases and the summary of
- * compromised hosts. AppLayout calls it for all its pages, and WallDisplay for itself.
+ * compromised hosts. AppLayout calls it for all its pages.
  */
 export function useSharedPolling() {
   unclaimedGroups.value = undefined

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net/netip"
+	"time"
 
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
@@ -114,7 +115,7 @@ func (m *Module) callerOwns(ctx context.Context) (compromise.Owns, error) {
 	if err != nil {
 		return nil, err
 	}
-	return func(address netip.Addr) bool { return ownership.BelongsToAny(address, owners) }, nil
+	return func(address netip.Addr, at time.Time) bool { return ownership.BelongedToAny(address, at, owners) }, nil
 }
 
 // mapError converts an error of the service into an API problem, and passes v through.

@@ -323,6 +323,7 @@ func NotNotified(r notify.Reach) api.BlindSpot {
 	}
 	// There are channels, but none of them would deliver a message.
 	if r.Channels > 0 {
+		s.Count = uint64(r.Channels)
 		s.Detail = wordingf("仅有短信或邮件通道，且当前值班人员均未登记手机号或邮箱",
 			"the only channels are SMS or mail, and nobody on duty has a number or address for them")
 		s.Advice = wordingf("排班，并在通讯录中填写值班人员的手机号或邮箱",

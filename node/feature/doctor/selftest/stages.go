@@ -200,7 +200,12 @@ func (t *Tester) notify(ctx context.Context, id string) outcome {
 }
 
 func deliveryOutcome(notices []*notify.Notice) outcome {
-	var accepted, failed []string
+	var accepted, failedZH, failedEN []string
+	addFailure := func(channel string, err error) {
+		text := wordingf("%s：%s", "%s: %s", channel, err)
+		failedZH = append(failedZH, text.ZH)
+		failedEN = append(failedEN, text.EN)
+	}
 	for _, n := range notices {
 		// A round is one step of a notice's escalation. Only the first, which starts at once, is tested.
 		for _, d := range n.Rounds[0].Deliveries {
@@ -209,19 +214,21 @@ func deliveryOutcome(notices []*notify.Notice) outcome {
 				accepted = append(accepted, d.Channel)
 			// An SMS gateway responded, but the channel does not define which response means success.
 			case d.State == notify.Unchecked:
-				failed = append(failed, d.Channel+": "+gateway.ErrUnchecked.Error())
+				addFailure(d.Channel, gateway.ErrUnchecked)
 			case d.Error != "":
-				failed = append(failed, d.Channel+": "+d.Error)
+				addFailure(d.Channel, errors.New(d.Error))
 			default:
-				failed = append(failed, d.Channel+": no answer in time")
+				addFailure(d.Channel, errors.New("no answer in time"))
 			}
 		}
 	}
-	if len(failed) > 0 || len(accepted) == 0 {
+	if len(failedEN) > 0 || len(accepted) == 0 {
 		return outcome{
 			api.StageFailed,
-			wordingf("测试通知未发出：%s", "the test notification was not delivered: %s",
-				errors.New(strings.Join(failed, "; "))),
+			api.Wording{
+				ZH: "测试通知未发出：" + strings.Join(failedZH, "；"),
+				EN: "the test notification was not delivered: " + strings.Join(failedEN, "; "),
+			},
 			wordingf("检查通道的地址和密钥，以及本节点到网关的网络（fengsui channel list）",
 				"check the channel's address and secret, and the network to its gateway (fengsui channel list)"),
 		}

@@ -152,6 +152,15 @@ func isUsualAtSite(ordinaryHosts int, census Census) bool {
 // FindSiteFunc returns the site of the host that another site's traffic shows under an address.
 type FindSiteFunc func(seenAt identity.Site, address netip.Addr) identity.Site
 
+// findOwnSite returns the site to which a host belongs. A host with a name has sent its logs to seenAt.
+func findOwnSite(seenAt identity.Site, m fact.HostMatch, findSite FindSiteFunc) identity.Site {
+	address, err := netip.ParseAddr(m.Address)
+	if err != nil || m.Name != "" {
+		return seenAt
+	}
+	return findSite(seenAt, address)
+}
+
 // dropDoubles returns the answers of the sites, in which a host that several tiers have seen counts once.
 func (e *Entry) dropDoubles(findSite FindSiteFunc) map[identity.Site]SiteResult {
 	type siteAddress struct {
@@ -176,10 +185,7 @@ func (e *Entry) dropDoubles(findSite FindSiteFunc) map[identity.Site]SiteResult 
 		result := e.Found[site]
 		result.Matches = nil
 		for _, m := range e.Found[site].Matches {
-			owner := site
-			if address, err := netip.ParseAddr(m.Address); err == nil && m.Name == "" {
-				owner = findSite(site, address)
-			}
+			owner := findOwnSite(site, m, findSite)
 			host := siteAddress{owner, m.Address}
 			switch {
 			case owner == site:

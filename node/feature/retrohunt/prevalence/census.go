@@ -8,6 +8,7 @@ import (
 	"fengsui/cascade/wire"
 	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
+	"fengsui/node/soc/compromise/fact"
 	"fengsui/node/soc/past"
 	"fengsui/node/storage/eventstore/logsql"
 )
@@ -25,7 +26,7 @@ const (
 		`-network.direction:="inbound"`
 )
 
-// Census counts the hosts of a site that have events.
+// Census counts the hosts of a site that have events. It leaves out those of the sites below that its traffic shows.
 type Census struct {
 	Hosts int `json:"hosts"`
 	// WatchedSince is the time by which half of them had been seen, both in traffic and in logs.
@@ -90,7 +91,9 @@ func (svc *Service) countSite(ctx context.Context, site identity.Site, earlier C
 		for _, row := range answer.Events {
 			set.AddRow(store, row)
 		}
-		hosts := set.ListHosts(site, past.KeepAll)
+		hosts := slices.DeleteFunc(set.ListHosts(site, past.KeepAll), func(h fact.HostMatch) bool {
+			return findOwnSite(site, h, svc.cfg.FindHostSite) != site
+		})
 		census.Hosts = max(census.Hosts, len(hosts))
 		if len(hosts) > 0 && hosts[len(hosts)/2].First.After(census.WatchedSince) {
 			census.WatchedSince = hosts[len(hosts)/2].First

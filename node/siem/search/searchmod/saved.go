@@ -4,6 +4,8 @@ import (
 	"context"
 	"encoding/json"
 	"errors"
+	"slices"
+	"strings"
 
 	"fengsui/node/api"
 	"fengsui/node/siem/savedsearch"
@@ -59,6 +61,17 @@ func (m *Module) Saved(ctx context.Context) ([]SavedSearch, error) {
 func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 	if _, err := logsql.Read(s.Store, s.Expr); err != nil {
 		return s, api.Problemf(api.CodeBadRequest, "", "%v", err)
+	}
+	existing, err := m.Saved(ctx)
+	if err != nil {
+		return s, err
+	}
+	hasSameName := func(other SavedSearch) bool { return other.Mine && other.Name == strings.TrimSpace(s.Name) }
+	// An earlier release may have stored a name twice, and each of those searches can still be changed.
+	keepsName := slices.ContainsFunc(existing, func(old SavedSearch) bool { return old.ID == s.ID && hasSameName(old) })
+	if !keepsName && slices.ContainsFunc(existing, hasSameName) {
+		return s, api.Problemf(api.CodeConflict, "choose another name, or remove that search",
+			"you have a saved search named %q already", s.Name)
 	}
 	// The body omits ID, Name and Shared, which are stored separately, and Mine, which depends on who lists the search.
 	stored := storedSearch{SavedSearch: s, Syntax: logsql.Revision}

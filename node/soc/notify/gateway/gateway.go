@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"net"
+	"net/netip"
 	"net/url"
 	"path/filepath"
 	"slices"
@@ -129,6 +130,27 @@ func (g *Gateway) Check() error {
 		return errors.New("a password is not sent without TLS: use smtp:// or smtps://")
 	case g.Kind == SMS:
 		return g.checkSMS(u.RawQuery)
+	}
+	return nil
+}
+
+// CheckAddresses refuses a gateway or proxy that this node would not connect to. It looks up no name.
+func (g *Gateway) CheckAddresses() error {
+	for _, address := range []string{g.Address, g.Proxy} {
+		u, err := url.Parse(address)
+		if err != nil || g.Kind == File {
+			continue
+		}
+		addr, _ := netip.ParseAddr(u.Hostname()) // a name leaves it invalid
+		if strings.EqualFold(u.Hostname(), "localhost") {
+			addr = netip.IPv6Loopback()
+		}
+		if !addr.IsValid() {
+			continue
+		}
+		if err := egress.Remote(g.Local).Check(addr); err != nil {
+			return err
+		}
 	}
 	return nil
 }

@@ -21,7 +21,15 @@ const maxHostsInReport = 50
 func (m *Module) listHostsInPeriod(
 	_ context.Context, from, to time.Time, owns func(netip.Addr) bool,
 ) (*stats.CompromisedHosts, error) {
-	all, err := m.hosts.Service.ListInPeriod(from, to, owns)
+	ownership, err := m.dispatch.Service.Ownership()
+	if err != nil {
+		return nil, err
+	}
+	var ownedAt compromise.Owns
+	if owns != nil {
+		ownedAt = func(addr netip.Addr, at time.Time) bool { return owns(addr) && !ownership.HasChangedHands(addr, at) }
+	}
+	all, err := m.hosts.Service.ListInPeriod(from, to, ownedAt)
 	if err != nil {
 		return nil, err
 	}

@@ -187,6 +187,7 @@ func (m *Module) newService() *report.Service {
 		OnIssued:  m.recordInRegister,
 		Registers: m.cases.Engine,
 		Directory: m.dispatch.Service.Directory.View,
+		Ownership: m.dispatch.Service.Ownership,
 		Staff:     m.listStaff,
 
 		Documents:           m.Documents(),

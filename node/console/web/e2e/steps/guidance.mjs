@@ -32,6 +32,8 @@ export default async function ({ step, person, demo, open, shot, check, call }) 
     await open(page, '/help')
     await find('漏洞', '/risk/weaknesses')
     await find('封禁', '/policies')
+    await find('保存期限', '/sensors?view=stores')
+    await find('值班表', '/duty')
     await find(number, `/incidents/${number}`)
     await sees(page, '[data-clock="report.first"]', '省委网信办')
 

@@ -13,7 +13,7 @@ async function readWithoutCases(page) {
   return cases.reduce((text, row) => text.replace(row, ''), await page.innerText('main'))
 }
 
-export default async function ({ step, person, demo, open, check, call, until }) {
+export default async function ({ step, person, stranger, demo, open, shot, check, call, until }) {
   async function compromiseHost(page) {
     const find = async () => (await call(page, 'GET', '/compromised/hosts?certainty=compromised')).hosts[0]
     if (!(await find())) await demo.attack('county')
@@ -51,6 +51,38 @@ export default async function ({ step, person, demo, open, check, call, until })
     },
     { short: true },
   )
+
+  for (const site of ['province', 'county'])
+    await step(`a display's token draws the same wall as a session at the ${site}, and reads no address`, async () => {
+      const page = await person('leader', site)
+      await compromiseHost(page)
+      const { token } = await call(page, 'POST', '/me/tokens', { name: '大厅', rights: ['wall'], days: 1 })
+      const display = await stranger(site)
+      const answers = []
+      display.on(
+        'response',
+        (r) =>
+          r.request().headers().authorization &&
+          answers.push(
+            r
+              .text()
+              .then((text) => [r.status(), r.url(), text])
+              .catch(() => [200, '', '']),
+          ),
+      )
+      for (const each of [page, display]) await each.setViewportSize(wallSize)
+      await open(display, `/situation/wall#${token}`, '.live-attacks .line')
+      await open(page, '/situation/wall', '.live-attacks .line')
+      await until('both walls read the same', async () => (await display.innerText('main')) === (await page.innerText('main')))
+      await shot(display, `wall-by-token-${site}`)
+      for (const [status, url, text] of await Promise.all(answers)) {
+        assert.ok(status < 400, `${url}: ${status}`)
+        assert.doesNotMatch(text, /\d+\.\d+\.\d+\.\d+/, url)
+      }
+      const refused = await display.request.get('/api/v1/triage/groups', { headers: { Authorization: `Bearer ${token}` } })
+      assert.equal(refused.status(), 403)
+      await Promise.all([page, display].map((each) => each.context().close()))
+    })
 
   await step('the wall draws an intrusion across sites, with and without a map', async () => {
     const page = await person('leader')
@@ -113,17 +145,22 @@ export default async function ({ step, person, demo, open, check, call, until })
 
   await step('a backup is made and scheduled', async () => {
     const page = await person('system')
+    await page.setViewportSize({ width: 1366, height: 768 })
     const dir = mkdtempSync(join(tmpdir(), 'fengsui-backups-'))
-    await open(page, '/system', '.backups .schedule')
+    await open(page, '/admin/system', '.backups .schedule')
     await page.getByRole('button', { name: '设置定时备份' }).click()
     await page.getByLabel('间隔（小时）').fill('12')
     await page.getByLabel('节点上另一块磁盘的目录').fill(dir)
+    await shot(page, 'backup-schedule')
     await page.getByRole('button', { name: '保存', exact: true }).click()
     await page.waitForSelector(`.backups .schedule:has-text("每 12 小时备份到 ${dir}")`)
     await page.getByRole('button', { name: '立即备份…' }).click()
     await page.getByRole('button', { name: '立即备份', exact: true }).click()
     await page.waitForSelector(`.backups dl[title^="${dir}"]`)
     assert.ok(readdirSync(dir).some((name) => name.endsWith('.backup')))
+    await page.locator('.backups').scrollIntoViewIfNeeded()
+    await shot(page, 'backup-made')
+    await check(page, 'a backup is made')
     await call(page, 'PUT', '/backups/schedule', { hours: 24 })
     rmSync(dir, { recursive: true })
     await page.context().close()

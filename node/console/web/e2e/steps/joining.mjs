@@ -35,4 +35,18 @@ export default async function ({ step, person, open, check, shot, examine }) {
     await row.getByText('邀请已撤回').waitFor()
     await examine(page, { name: 'joining', path: '/sites/joining' })
   })
+
+  await step('a single invitation teaches setup, and its site is missed by name', async () => {
+    const page = await person('system', 'city')
+    await open(page, '/sites?invite=1', 'dialog[open]')
+    await page.getByLabel('站点代码').fill('440118')
+    await page.getByLabel('站点名称').fill('增城区')
+    await page.getByRole('button', { name: '生成邀请' }).click()
+    await page.getByText('fengsui setup --invite 440118.token').waitFor()
+    await page.keyboard.press('Escape')
+    await page.getByRole('link', { name: '1 个受邀站点尚未接入' }).waitFor()
+    await shot(page, 'joining-missing')
+    await page.getByRole('link', { name: '1 个受邀站点尚未接入' }).click()
+    await page.locator('tr', { hasText: '增城区' }).waitFor()
+  })
 }

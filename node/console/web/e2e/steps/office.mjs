@@ -96,8 +96,17 @@ export default async function ({ step, person, demo, open, check, examine, until
     await press(admin, '新增通道')
     await admin.selectOption('[name=kind]', 'wecom')
     await check(admin, 'channel form')
-    await submit(admin, { id: '值班群', address: `${address}/send?key=robotkey` }) // from the console, the node's own machine is out of reach
+    const refuses = async (fields, reason) => {
+      for (const [name, value] of Object.entries(fields)) await admin.fill(`dialog[open] [name=${name}]`, value)
+      await admin.click('dialog[open] .buttons .main')
+      await admin.locator('dialog[open] [role=alert]', { hasText: reason }).waitFor()
+    }
+    await refuses({ id: '备用群', address: `${address}/send?key=robotkey` }, '本机')
+    await admin.check('dialog[open] [name=off]')
+    await refuses({ id: '政务短信', address: 'https://robot.example/send?key=robotkey' }, '该名称已存在')
+    await submit(admin, { id: '备用群' })
     await admin.getByText('/send?••••••').waitFor()
+    await demo.cli('sibling', 'channel', 'set', '值班群', 'wecom', `${address}/send?key=robotkey`, '--local') // the gateway's answer is no robot's
     await press(admin, '修改规则')
     await submit(admin, { cap: '20' }) // earlier steps may have used up the five
 
@@ -112,7 +121,6 @@ export default async function ({ step, person, demo, open, check, examine, until
     await open(page, '/inbox', '.inbox li')
     await page.locator('.inbox li', { hasText: '试呼' }).getByRole('button').click()
     await page.getByText(/陈志远 .* 确认/).waitFor()
-    assert.ok(!received.some((body) => body.includes('msgtype')))
     await examine(page, { name: 'inbox' })
     await clear()
   })

@@ -102,6 +102,21 @@ export default async function ({ step, person, demo, open, shot, check, call }) 
     assert.equal(await atCounty('webshell'), first.trim())
   })
 
+  await step('a withdrawn policy counts the sites at which it has ended', async () => {
+    const page = await person('security')
+    await open(page, '/policies', 'tr.row')
+    await press(page, '新建策略…')
+    await page.fill('dialog [name=name]', 'withdrawn')
+    await draft(page, rule(1000191, '/withdrawn.jsp'))
+    await press(page, '签发')
+    await inForce(page, 1, 4)
+    await press(page, '撤回…')
+    await press(page, '撤回')
+    await page.getByText('已撤回，已停用 4 / 4').waitFor()
+    await open(page, '/policies', 'tr.row')
+    await page.locator('tr.row', { hasText: /withdrawn.*已停用\s*4 \/ 4/s }).waitFor()
+  })
+
   await step('a set does not shrink by half before somebody says so', async () => {
     const page = await person('security')
     await open(page, '/policies/ruleset/demo', '.changes')

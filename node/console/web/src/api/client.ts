@@ -31,10 +31,18 @@ function findWallToken(address: string): string {
   return /^\/situation\/wall#(fst_[\w-]+)$/.exec(address)?.[1] ?? ''
 }
 
+/** A wall's token reads one route, which returns what the wall draws of another's answer. See node/api/wall.go. */
+function askAsWall(request: Request) {
+  const { pathname, search } = new URL(request.url)
+  const query = new URLSearchParams({ part: pathname.replace('/api/v1', '') + search })
+  request.headers.set('Authorization', `Bearer ${wallToken}`)
+  return new Request(`/api/v1/wall?${query}`, { headers: request.headers, signal: request.signal })
+}
+
 client.use({
   onRequest({ request }) {
-    if (wallToken) request.headers.set('Authorization', `Bearer ${wallToken}`)
     if (!request.headers.has('Accept-Language')) request.headers.set('Accept-Language', language())
+    return wallToken ? askAsWall(request) : undefined
   },
 })
 

@@ -45,7 +45,15 @@ export function findPagesByName(text: string) {
     const icon = navSections.value.find((section) => section.name === meta?.rail)?.icon ?? ArrowRight
     return { icon, label: t(title), note: meta?.rail && t(`rail.${meta.rail}`), to, name: '' }
   })
-  const all = [...sectionLinks, ...pageLinks]
+  const sensors = sectionLinks.find((section) => section.to === '/sensors')
+  const retention = sensors && {
+    ...sensors,
+    label: t('retention.title'),
+    note: sensors.label,
+    to: '/sensors?view=stores',
+    name: '',
+  }
+  const all = [...sectionLinks, ...pageLinks, ...(retention ? [retention] : [])]
   const byTitle = all.filter((p) => p.label.toLowerCase().includes(q) || p.name.includes(q))
   const byEntry = sectionLinks.filter((p) => p.entryLabel.toLowerCase().includes(q))
   const bySynonym = all.filter((p) => synonyms[p.to]?.split(' ').some((s) => s.startsWith(q)))

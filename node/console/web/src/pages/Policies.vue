@@ -30,10 +30,11 @@ const { data: policies, error } = useLoad((o) => unwrap(client.GET('/api/v1/poli
 const drift = useParam('drift')
 const issuing = ref(false)
 // A policy's `sites` counts its target sites by state, such as "applied" or "refused".
-const countAppliedSites = (p: Policy) => p.sites?.applied ?? 0
+const wantedStateOf = (p: Policy) => (p.withdrawn ? 'ended' : 'applied')
+const countAppliedSites = (p: Policy) => p.sites?.[wantedStateOf(p)] ?? 0
 const countTargetSites = (p: Policy) => Object.values(p.sites ?? {}).reduce((a, b) => a + b, 0)
-const laggingStatesOf = (p: Policy) => policyStates.filter((s) => s !== 'applied' && p.sites?.[s])
-const countFullyApplied = (list: Policy[]) => list.filter((p) => !laggingStatesOf(p).length).length
+const laggingStatesOf = (p: Policy) => policyStates.filter((s) => s !== wantedStateOf(p) && p.sites?.[s])
+const countFullyApplied = (list: Policy[]) => list.filter((p) => !p.withdrawn && !laggingStatesOf(p).length).length
 const columns = computed(() => [
   ...['created', 'name', 'version', 'issuer', 'targets'].map((h) => t(`policies.${h}`)),
   { label: t('policies.size'), number: true },
@@ -49,7 +50,7 @@ const columns = computed(() => [
         {{
           policies &&
           t('policies.summary', {
-            n: policies.length,
+            n: policies.filter((p) => !p.withdrawn).length,
             whole: countFullyApplied(policies),
           })
         }}
@@ -102,7 +103,8 @@ const columns = computed(() => [
             <PolicyStateIcon :state="s" />
             {{ t(`policies.site_state.${s}`) }} {{ p.sites?.[s] }}
           </span>
-          <Meter :fraction="countAppliedSites(p) / countTargetSites(p)" />
+          <span v-if="p.withdrawn" class="second">{{ t('policies.site_state.ended') }}</span>
+          <Meter v-else :fraction="countAppliedSites(p) / countTargetSites(p)" />
           {{ countAppliedSites(p) }} / {{ countTargetSites(p) }}
         </span>
       </td>

@@ -76,7 +76,14 @@ const { data: changes, error: changesError } = useLoad(
 )
 
 const sites = computed(() => status.value?.sites.filter((s) => isInScope(s.site)) ?? [])
-const sitesInForce = computed(() => sitesInStates(sites.value, 'applied'))
+/** The sites that have done what the issuer wants: applied the policy or, after its withdrawal, ended it. */
+const compliantSites = computed(() => sitesInStates(sites.value, policy.value?.withdrawn ? 'ended' : 'applied'))
+const progressText = computed(() =>
+  t(policy.value?.withdrawn ? 'policies.ended_count' : 'policies.active_count', {
+    n: compliantSites.value.length,
+    all: sites.value.length,
+  }),
+)
 const sitesByReceipt = computed(() =>
   sites.value.filter((s) => s.received).sort((a, b) => Date.parse(a.received!) - Date.parse(b.received!)),
 )
@@ -157,16 +164,16 @@ const downloadPolicy = () =>
           {{ termsSuffix }}
           <b v-if="stateRemark" class="notice" :class="stateRemark.tone">{{ stateRemark.text }}</b>
         </p>
-        <p v-if="policy.tally && policy.tally.in_force < policy.tally.wanted" class="second">
+        <p v-if="!policy.withdrawn && policy.tally && policy.tally.in_force < policy.tally.wanted" class="second">
           {{ t('rollout.tally', policy.tally) }}
         </p>
         <RetractionOffer :policy="policy" />
         <RolloutWaves v-if="rollout" :rollout="rollout" :sites="sites" />
         <p v-else class="spread progress">
           <b>{{ policy.targets.map(nameOf).join(t('word.comma')) || t('policies.everywhere') }}</b>
-          <span role="status">{{ t('policies.active_count', { n: sitesInForce.length, all: sites.length }) }}</span>
+          <span role="status">{{ progressText }}</span>
         </p>
-        <Meter v-if="!rollout" :fraction="sitesInForce.length / sites.length" tone="accent" />
+        <Meter v-if="!rollout" :fraction="compliantSites.length / sites.length" tone="accent" />
       </template>
     </header>
     <SplitView v-if="status && policy" :side="t('policies.not_active')" :width="360">

@@ -73,6 +73,11 @@ const { data: stats } = useAlertStats(() => (site.value && site.value !== tree.r
 /** The enrolment records of this site's children, including the requests that await approval. */
 const { data: registrations, error, reload } = useLoad((o) => unwrap(client.GET('/api/v1/sites', o)), { every: 5000 })
 watch(decision, reload) // closing the dialog shows the effect of the decision at once
+const { data: invited } = useLoad((o) => unwrap(client.GET('/api/v1/site-table', o)), {
+  every: 15_000,
+  watch: () => inviting.value,
+})
+const missingCount = computed(() => invited.value?.filter((s) => !['joined', 'withdrawn'].includes(s.state)).length)
 const isOwnSite = () => site.value?.link === 'self'
 const { data: coverage } = useLoad(async (o) => (isOwnSite() ? unwrap(client.GET('/api/v1/coverage', o)) : null), {
   every: 3000,
@@ -151,6 +156,9 @@ const linkStatusText = computed(() => describeRerouting(site.value!) ?? describe
       </div>
       <RouterLink class="health" to="/sites/health">{{ t('site_health.title') }} →</RouterLink>
       <RouterLink class="health" to="/sites/joining">{{ t('site_table.title') }} →</RouterLink>
+      <RouterLink v-if="missingCount" class="health warn missing" to="/sites/joining">
+        {{ t('site_table.missing', { n: missingCount }) }}
+      </RouterLink>
       <SiteTree :root="tree.root" :chosen="code" />
     </div>
     <div class="one">

@@ -129,8 +129,7 @@ const nodeColumns = computed(() => [
 ])
 const storageColumns = computed(() => [
   { label: t('system.kind'), span: 2 },
-  // The retention period and the size.
-  ...['kept', 'takes'].map((h) => ({ label: t(`system.${h}`), number: true })),
+  { label: t('system.takes'), number: true },
 ])
 const queueColumns = computed(() => [
   ...['what', 'to'].map((h) => t(`system.${h}`)),
@@ -219,6 +218,9 @@ const queueColumns = computed(() => [
           })
         "
       >
+        <template #end>
+          <RouterLink to="/sensors?view=stores">{{ t('retention.title') }}</RouterLink>
+        </template>
         <p class="stack" aria-hidden="true">
           <i v-for="(s, i) in data.storage" :key="s.kind" :style="{ flexGrow: s.bytes, background: shade(i) }" />
         </p>
@@ -230,7 +232,6 @@ const queueColumns = computed(() => [
             </span>
           </td>
           <td class="note">{{ t(`system.storage_contents.${s.kind}`) }}</td>
-          <td class="number second">{{ s.days ? t('system.days', { n: s.days }) : '—' }}</td>
           <td class="number">{{ formatBytes(s.bytes) }}</td>
         </DataTable>
       </ContentSection>

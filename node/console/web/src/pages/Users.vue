@@ -157,7 +157,12 @@ const columns = computed(() => [
           focusable
           @pick="choose"
         >
-          <td :class="{ strong: u.tone }">{{ displayName(u) }}</td>
+          <td :class="{ strong: u.tone }">
+            {{ displayName(u) }}
+            <span v-if="u.full && u.full !== u.name && u.source !== 'above'" class="note" translate="no">
+              {{ u.name }}
+            </span>
+          </td>
           <td class="second">
             {{ u.source === 'above' ? t('users.visiting_from', { site: u.unit }) : u.unit || '—' }}
           </td>

@@ -16,7 +16,7 @@ import SiteTopology from './situation/SiteTopology.vue'
 import SitesBelow from './situation/SitesBelow.vue'
 import { useOpenIncidents, useSituation } from './situation/situation'
 import { sum } from '../alert-stats'
-import { joinParts, warningsInForce } from '../cases'
+import { joinParts, warningsInForce, watchWarnings } from '../cases'
 import { now } from '../clock'
 import Logo from '../frame/Logo.vue'
 import { live } from '../live'
@@ -24,19 +24,21 @@ import LevelFlag from '../parts/LevelFlag.vue'
 import RankedBars from '../parts/RankedBars.vue'
 import { hasRight } from '../session'
 import { useDark } from '../theme'
-import { disconnectedSince, nameOf, tree } from '../tree'
-import { useSharedPolling } from '../polling'
+import { disconnectedSince, nameOf, tree, watchTree } from '../tree'
 import { formatAge, formatTime, toBeijingTime } from '../words/format'
 import { categoryLabel } from '../words/node'
 import { localizedWording } from '../words/wording'
 
 /**
  * The wall display. Visitors see it, so it shows no address, host name or account. It is laid out at 1280 × 720 and
- * scaled to the screen, so the console's smallest text of 12 px is 18 px at 1920 × 1080.
+ * scaled to the screen, so the console's smallest text of 12 px is 18 px at 1920 × 1080. A display's token gets only the
+ * fields that node/api/wall.go lists.
  */
 const { t, locale } = useI18n()
 useDark()
-useSharedPolling() // keeps the tree of sites and other shared data current, which AppLayout does for the other pages
+// AppLayout keeps these current for the other pages.
+watchWarnings()
+onBeforeUnmount(watchTree())
 /**
  * `limits` holds sentences on the gaps in the numbers. `land` is the map of the sites below: null if there is none, and
  * undefined until that is known. `pulses` lists the regions whose number of compromised hosts has just risen.

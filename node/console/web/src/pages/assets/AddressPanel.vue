@@ -230,7 +230,10 @@ async function forgetMachine() {
           :to="`/alerts/${g.id}`"
         >
           <SeverityIcon :severity="g.level" />
-          <span>{{ creditedTitle(g) }}{{ g.count > 1 ? ` ×${formatCount(g.count)}` : '' }}</span>
+          <span>
+            {{ creditedTitle(g) }}{{ g.count > 1 ? ` ×${formatCount(g.count)}` : '' }}
+            <span v-if="g.state === 'false'" class="tag">{{ t('alerts.state.false') }}</span>
+          </span>
           <span class="note">{{ formatTime(g.last) }}</span>
         </RouterLink>
       </ContentSection>

@@ -215,6 +215,7 @@ async function withdraw() {
         <span class="second">{{ formatTime(g.last) }}</span>
         <SeverityIcon :severity="g.level" />
         <span class="clip grow">{{ creditedTitle(g) }}</span>
+        <span v-if="g.state === 'false'" class="tag">{{ t('alerts.state.false') }}</span>
         <span class="second">{{ nameOf(g.origin) }} ×{{ formatCount(g.count) }}</span>
       </RouterLink>
     </ContentSection>

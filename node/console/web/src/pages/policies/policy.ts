@@ -121,10 +121,13 @@ export async function repairPolicies(sites: string[]) {
 
 /**
  * Reports whether the user may change a policy. Only the site that issued a policy can issue its next version, and
- * `tree.root` is this site. The catalogue of threat intelligence and the watch are issued by the program.
+ * `tree.root` is this site. The program issues the catalogue of threat intelligence, the watch and the lists of orders.
  */
-export const mayChangePolicy = (p: { issuer: string; kind?: string }) =>
-  hasRight('issue') && p.kind !== 'library' && p.kind !== 'watch' && p.issuer === tree.root?.site
+export function mayChangePolicy(p: { issuer: string; kind?: string; name?: string }) {
+  const mirrorsOrders = p.name?.startsWith('triage-')
+  const isDerived = p.kind === 'library' || p.kind === 'watch' || mirrorsOrders
+  return hasRight('issue') && !isDerived && p.issuer === tree.root?.site
+}
 
 export async function encodeBase64(content: Blob): Promise<string> {
   const bytes = new Uint8Array(await content.arrayBuffer())

@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../../api/client'
+import { blindSpots } from '../../blind-spots'
 import { serverTime } from '../../clock'
 import { useLoad } from '../../load'
 import ErrorMessage from '../../parts/ErrorMessage.vue'
@@ -25,6 +26,10 @@ const { data: duty, reload: reloadDuty } = useLoad((o) => unwrap(client.GET('/ap
 const { data: contacts, reload: reloadContacts } = useContacts()
 const openDialog = ref<'channel' | 'duty'>()
 const enabledChannels = computed(() => channels.value?.filter((s) => !s.channel.off).map((s) => s.channel.id) ?? [])
+/** `count` is the number of channels that reach nobody. */
+const lacksContact = computed(
+  () => !!duty.value?.roster && blindSpots.value.some((spot) => spot.id === 'no_notification' && spot.count),
+)
 const ownContact = computed(() => contacts.value?.persons.find((p) => p.account === session.me?.name))
 
 /** Returns the message key for a missing roster. A user who cannot create one is told who can. */
@@ -74,6 +79,10 @@ function reloadAll() {
         {{ t('setup.notification.notify_me') }}
       </button>
     </span>
+  </p>
+  <p v-if="lacksContact" class="spread warn">
+    {{ t('site_health.actions.advice.no_contact') }}
+    <RouterLink to="/assets/contacts">{{ t('site_health.actions.verb.contacts') }}</RouterLink>
   </p>
   <ChannelForm
     v-if="openDialog === 'channel'"

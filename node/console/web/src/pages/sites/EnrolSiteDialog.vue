@@ -37,8 +37,8 @@ async function copy() {
         {{ t('sites.invite.token', { until: formatTime(made.expires) }) }}
         <textarea class="mono" rows="5" readonly :value="made.token" />
       </label>
-      <p class="second">{{ t('sites.invite.instructions') }}</p>
-      <code>fengsui node init --site {{ made.site }} --node n1 --data DIR --listen ADDRESS --invite -</code>
+      <p class="second">{{ t('sites.invite.instructions', { file: `${made.site}.token` }) }}</p>
+      <code>fengsui setup --invite {{ made.site }}.token</code>
     </template>
     <template v-else>
       <label class="labelled">

@@ -30,6 +30,7 @@ const pagesByCause: Record<string, ActionPage> = {
   'host keys': { path: '/watch/hosts', right: 'alerts', verb: 'hosts', isLocal: true },
   inputs: sensors,
   key_refused: sites,
+  no_contact: { path: '/assets/contacts', right: 'look', verb: 'contacts', isLocal: true },
   no_notification: { path: '/admin/notify', right: 'system', verb: 'channels', isLocal: true },
   no_rules: { ...policies, path: '/policies/builtin' },
   no_source: setup,

@@ -29,3 +29,8 @@ test('the sites above draw it from the health that is reported, and trust no old
   expect(cablesOf(site('offline', { stale: true })).map((c) => c.state)).toEqual(['offline'])
   expect(cablesOf(site('online', { captures: 0 }))).toEqual([])
 })
+
+test('a silent input of logs is no mirror port', () => {
+  const problems = [{ id: 'no_traffic', level: 'blind', node: 'n1', detail: 'syslog' }]
+  expect(cablesOf(site('online', { captures: 0, inputs: 1, problems }))).toEqual([])
+})

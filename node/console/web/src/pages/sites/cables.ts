@@ -25,6 +25,7 @@ export function cablesOf(site: Schemas['TopologySite'], probes: Schemas['ProbeSt
     )
   }
   const { captures, problems, stale } = site.health
+  if (!captures) return [] // what is silent there is an input of logs
   const silentSources = problems.filter((p) => p.id === 'no_traffic' && p.level === 'blind')
   const cables: Cable[] = silentSources.map((p) => ({
     from: p.detail ?? '',

@@ -6,7 +6,10 @@ import { describeSiteAction } from './site-action'
 
 vi.mock('../../clock', () => ({}))
 vi.mock('../../session', () => ({ hasRight: () => true }))
-vi.mock('../../tree', () => ({ nameOf: String, tree: { root: { site: '440100' } } }))
+vi.mock('../../tree', () => ({
+  nameOf: String,
+  tree: { root: { site: '440100' }, status: { blind_spots: [{ id: 'no_notification', count: 1 }] } },
+}))
 vi.mock('../../words/format', () => ({ formatNames: String }))
 vi.mock('../../words', () => ({
   i18n: {
@@ -28,6 +31,8 @@ test.each([
   ['440100', 'no_source', '/setup', 'no_source'],
   ['440100', 'old_backup', '/admin/system', 'old_backup'],
   ['440100', 'block lists', '/setup', 'block_lists'],
+  ['440100', 'no_notification', '/assets/contacts', 'no_contact'],
+  ['440106', 'no_notification', '/sites/health', 'no_notification'],
   ['440106', 'no_source', '/sites/health', 'no_source'],
   ['440106', 'alert_flood', '/alerts', 'alert_flood'],
   ['440106', 'of a later release', '/sites/health', 'other'],

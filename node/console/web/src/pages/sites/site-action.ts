@@ -11,8 +11,11 @@ import { findActionPage } from './action-pages'
 const { t, te } = i18n.global
 
 /** Returns the advice for a cause at some sites below the site `code`, and the link to where it is put right. */
-export function describeRemedy(cause: string, sites: string[], code: string) {
+export function describeRemedy(id: string, sites: string[], code: string) {
   const ownSite = tree.root?.site
+  // A site that has channels and still notifies nobody lacks the numbers of those on duty.
+  const hasChannels = tree.status?.blind_spots?.some((spot) => spot.id === 'no_notification' && spot.count)
+  const cause = id === 'no_notification' && hasChannels && sites.includes(ownSite ?? '') ? 'no_contact' : id
   const { path, hash, verb, isLocal } = findActionPage(cause, sites.includes(ownSite ?? ''), hasRight)
   const scope = sites.length === 1 ? sites[0] : code
   // The server's remedy is written for the command line, so the console has its own.

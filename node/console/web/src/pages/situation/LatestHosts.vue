@@ -31,7 +31,7 @@ const progressOf = (host: LatestHost) =>
 
 <template>
   <ul v-if="hosts?.length" class="latest" :class="{ stacked }">
-    <li v-for="host in hosts" :key="host.id">
+    <li v-for="(host, i) in hosts" :key="host.id ?? i">
       <span class="second when">{{ formatMinute(host.first) }}</span>
       <span><CertaintyMark :certainty="host.certainty" /></span>
       <OptionalLink class="plain clip threat" :to="linked ? hostLink(host.id) : undefined">

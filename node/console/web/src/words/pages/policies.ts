@@ -57,6 +57,7 @@ export default {
       '{n} total: {added} added, {changed} changed, {removed} removed',
     ],
     active_count: ['已生效 {n} / {all}', 'Active at {n} / {all}'],
+    ended_count: ['已撤回，已停用 {n} / {all}', 'Withdrawn, and ended at {n} / {all}'],
     sites: ['各站点', 'Sites'],
     site: ['站点', 'Site'],
     nodes: ['各节点', 'Nodes'],

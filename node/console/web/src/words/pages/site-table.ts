@@ -10,6 +10,7 @@ export default {
       '下载模板，填入各地市和区县，再导入。每个站点运行一条命令即可加入。',
       'Download the template, list your cities and counties, and import it. Each site then joins with one command.',
     ],
+    missing: ['{n} 个受邀站点尚未接入', 'Invited, but not joined: {n}'],
     some_missing: ['{all} 个站点中还有 {missing} 个未加入', '{missing} of {all} sites have not joined yet'],
     none_missing: ['{all} 个站点已全部加入', 'All sites have joined: {all}'],
     help: [

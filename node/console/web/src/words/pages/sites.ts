@@ -190,8 +190,8 @@ export default {
       create: ['生成邀请', 'Create invitation'],
       token: ['只显示这一次，只能用一次，{until} 前有效', 'Shown only once, single use, valid until {until}'],
       instructions: [
-        '在那台机器上运行下面的命令，再把它贴进去：',
-        'Run this command on that machine, then paste the invitation:',
+        '在那台机器上把邀请存为文件 {file}，然后运行：',
+        'On that machine, save the invitation as {file}, and run:',
       ],
       copy: ['复制并关闭', 'Copy and close'],
       copied: ['已复制邀请', 'Invitation copied'],

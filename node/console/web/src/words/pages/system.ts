@@ -26,7 +26,6 @@ export default {
     storage: ['存储占用', 'Storage usage'],
     storage_total: ['{node} 上合计 {size}', '{size} on {node}'],
     kind: ['种类', 'Type'],
-    kept: ['保存期限', 'Retention'],
     takes: ['占用', 'Size'],
     // Keyed by the API's values of a kind of storage, as is the next group.
     storage_kind: {
