@@ -23,6 +23,7 @@ func TestReasonsOfOrdersAndDescriptionsOfIndicatorsAreMasked(t *testing.T) {
 		const text = "群众举报，电话 " + phone + "，password=" + password
 		above, below := city.operatorDesk(), county.operatorDesk()
 		order := blocking.OrderRequest{Action: blockstate.Block, Target: address, Duration: time.Hour, Reason: text}
+		order.Sites = []string{"440106"}
 		above.call("", "POST /orders", order, nil)
 		indicator := claim.Claim{Value: address, Profile: claim.Profile{Name: text, Description: text}}
 		above.call("", "POST /intel", threatintel.Decision{Act: threatintel.Add, Claim: indicator}, nil)

@@ -55,7 +55,7 @@ const (
 
 // These reasons follow from how the sites are set up. They are reported, but are not failures.
 var (
-	errSharedDisk = errors.New("backup.dir is on the volume of the data or of the system: " +
+	errSharedDisk = errors.New("the backups are on the volume of the data or of the system: " +
 		"choose another disk, or set backup.shared_disk")
 	errOldParent    = errors.New("the parent's release does not take them: upgrade it, or set backup.dir")
 	errKeptNotTaken = errors.New("packets and files are not backed up: upgrade the parent, or set backup.dir")

@@ -59,6 +59,16 @@ export default async function (stage) {
     await clear()
   })
 
+  await step("an asset's panel says which alerts were marked false", async () => {
+    const page = await person('duty', 'county')
+    const profile = await call(page, 'GET', '/inventory/10.106.8.11')
+    const alerts = profile.alerts.slice(0, 2).map((group, i) => ({ ...group, state: i ? 'open' : 'false' }))
+    await page.route('**/api/v1/inventory/10.106.8.11?*', (route) => route.fulfill({ json: { ...profile, alerts } }))
+    await open(page, '/assets?ip=10.106.8.11', '.side .alerts .line')
+    assert.deepEqual(await page.locator('.side .alerts .line .tag').allInnerTexts(), ['误报'])
+    await clear()
+  })
+
   // The demo's attack is of this kind only by a scenario, which keeps quiet for an hour once a site has seen it. So the step brings its own.
   await step('an exploited weakness shows under its kind of monitoring', async () => {
     const options = 'msg:"Exploit of a portal"; classtype:web-application-attack; priority:1; metadata:mitre_technique_id T1190;'

@@ -102,7 +102,7 @@ export default async function ({ step, person, demo, open, check, examine, until
       await admin.locator('dialog[open] [role=alert]', { hasText: reason }).waitFor()
     }
     await refuses({ id: '备用群', address: `${address}/send?key=robotkey` }, '本机')
-    await admin.check('dialog[open] [name=off]')
+    await admin.locator('dialog[open] [type=checkbox]').last().check() // switched off
     await refuses({ id: '政务短信', address: 'https://robot.example/send?key=robotkey' }, '该名称已存在')
     await submit(admin, { id: '备用群' })
     await admin.getByText('/send?••••••').waitFor()

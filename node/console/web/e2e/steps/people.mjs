@@ -121,6 +121,13 @@ async function managing({ step, person, stranger, demo, open, check, call, clear
   })
   await clear()
 
+  await step('two users of one name are told apart', async () => {
+    const page = await person('system')
+    for (const name of ['wang1', 'wang2']) await demo.invite('province', name, '王伟', 'duty')
+    await open(page, '/admin/users', 'tr.row')
+    for (const name of ['wang1', 'wang2']) await page.locator('tr.row', { hasText: new RegExp(`王伟\\s*${name}`) }).waitFor()
+  })
+
   await step('a new account waits for a second person', async () => {
     const [asker, second] = [await person('system', 'city'), await person('security', 'city')]
     await open(asker, '/admin/users', 'tr.row')

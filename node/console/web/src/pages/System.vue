@@ -259,6 +259,7 @@ const queueColumns = computed(() => [
       <Receivers :receivers="data.status.share" />
     </template>
     <template v-if="data" #side>
+      <Backups :backups="data.backups" :events-missing="data.status.events.backup_missing" @made="reload" />
       <ContentSection
         :title="t('system.doctor')"
         :note="t('system.version', { v: [...new Set(data.nodes.map((n) => n.version))].join(' / ') })"
@@ -287,7 +288,6 @@ const queueColumns = computed(() => [
           </span>
         </p>
       </ContentSection>
-      <Backups :backups="data.backups" :events-missing="data.status.events.backup_missing" @made="reload" />
     </template>
   </SplitView>
 </template>

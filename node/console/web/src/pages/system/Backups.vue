@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { client, unwrap, type Schemas } from '../../api/client'
 import { useAction, useLoad } from '../../load'
@@ -15,6 +15,7 @@ import { translateServerText } from '../../words/node'
 defineProps<{ backups: Schemas['Backup'][]; eventsMissing?: string }>()
 const emit = defineEmits<{ made: [] }>()
 const { t } = useI18n()
+const maxShown = 3
 const hourNs = 3_600_000_000_000
 
 const { data: schedule, reload } = useLoad((o) => unwrap(client.GET('/api/v1/backups/schedule', { ...o })))
@@ -33,6 +34,9 @@ async function backUp() {
 
 const draft = ref<{ hours: number; dir: string }>()
 const openSchedule = () => (draft.value = { hours: hours.value, dir: schedule.value?.chosen_dir ?? '' })
+watch([directory, draft], ([newDirectory, newDraft]) => {
+  if (newDirectory === undefined && !newDraft) error.value = '' // the two dialogs share it
+})
 async function saveSchedule() {
   await unwrap(client.PUT('/api/v1/backups/schedule', { body: draft.value! }))
   draft.value = undefined
@@ -50,7 +54,7 @@ async function saveSchedule() {
       <span v-if="schedule.fixed_by" class="second">{{ t(`system.schedule_by_${schedule.fixed_by}`) }}</span>
       <button v-else class="link" @click="openSchedule">{{ t('system.change_schedule') }}…</button>
     </p>
-    <dl v-for="b in backups" :key="b.note" :title="b.note">
+    <dl v-for="b in backups.slice(0, maxShown)" :key="b.note" :title="b.note">
       <dt>{{ formatTime(b.at) }}</dt>
       <dd>
         {{ t('system.backup_contents', { size: formatBytes(b.state_bytes), n: b.segments }) }}
