@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -88,6 +89,26 @@ func TestARestoredCountyLosesAndDoublesNoAlert(t *testing.T) {
 		county.detect(5)
 		s.settled()
 		s.until("books that balance", s.balanced)
+	})
+}
+
+func TestChildrenShareHalfOfTheParentsDiskForBackups(t *testing.T) {
+	bubble(t, func(s *sim) {
+		city := s.add("440100", "n1", "")
+		city.child("440106").ready()
+		city.child("440111").ready()
+		var volume syscall.Statfs_t
+		sure(0, syscall.Statfs(city.cfg.Data, &volume))
+		want := max(10<<30, int64(volume.Blocks)*volume.Bsize/4)
+		if got := city.node.backups().ComputeChildQuota(); got != want {
+			s.t.Errorf("ComputeChildQuota() = %d, want %d", got, want)
+		}
+		city.off()
+		city.cfg.Backup.Quota = 1 << 30
+		city.on()
+		if got := city.node.backups().ComputeChildQuota(); got != 1<<30 {
+			s.t.Errorf("ComputeChildQuota() = %d, want the quota that is set", got)
+		}
 	})
 }
 

@@ -76,3 +76,30 @@ func TestARenamedCopyIsNotTakenForTheNewestBackup(t *testing.T) {
 		}
 	})
 }
+
+func TestCopiesUnderOtherNamesNeitherExpireNorDisplaceBackups(t *testing.T) {
+	k, _, _, key := county(t, 1<<30)
+	dir := t.TempDir()
+	synctest.Test(t, func(t *testing.T) {
+		early, err := k.Take(t.Context(), dir)
+		check(t, err)
+		copies := []string{"1-before-upgrade.backup", "keep.backup"}
+		for _, name := range copies {
+			check(t, os.Link(early.ManifestPath, filepath.Join(dir, name)))
+		}
+		for range maxRetainedBackups + 1 {
+			<-time.After(24 * time.Hour)
+			_, err := k.Take(t.Context(), dir)
+			check(t, err)
+		}
+		if names, _ := listManifests(dir); len(names) != maxRetainedBackups+len(copies) {
+			t.Errorf("listManifests() = %v, want %d backups and both copies", names, maxRetainedBackups)
+		}
+		for _, name := range copies {
+			saved, err := Open(filepath.Join(dir, name))
+			check(t, err)
+			_, err = saved.Verify(key)
+			check(t, err)
+		}
+	})
+}

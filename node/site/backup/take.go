@@ -9,6 +9,7 @@ import (
 	"io"
 	"os"
 	"path/filepath"
+	"slices"
 	"time"
 
 	"fengsui/federation/archive"
@@ -230,13 +231,13 @@ func (s *Site) writeManifest(path string, manifest *Manifest) error {
 // sweepSegments removes the segments that no retained backup needs. Each backup sets the modification time of its
 // segments to the time in its name, so a segment that is older than the oldest retained backup is unused.
 func sweepSegments(dir string, target *archive.Archive) error {
-	names, err := listManifests(dir)
+	names, savedStates, err := listRotation(dir)
 	if err != nil || len(names) < maxRetainedBackups {
 		return err
 	}
 	// The backup that is being written has no manifest yet, so one fewer of the listed backups is retained.
-	oldestRetained := names[len(names)-(maxRetainedBackups-1)]
-	oldest, err := time.Parse(nameLayout+manifestSuffix, oldestRetained)
+	oldestRetained := stateFileOf(names[len(names)-(maxRetainedBackups-1)])
+	oldest, err := time.Parse(nameLayout+stateSuffix, slices.Min(append(savedStates, oldestRetained)))
 	if err != nil {
 		return nil // not a generated name; a user has put the file here
 	}
@@ -245,15 +246,33 @@ func sweepSegments(dir string, target *archive.Archive) error {
 	return err
 }
 
+// listRotation returns the manifests that new backups replace in turn, oldest first. A manifest that somebody has given
+// another name is not among them, and its state is listed in savedStates.
+func listRotation(dir string) (names, savedStates []string, _ error) {
+	all, err := listManifests(dir)
+	for _, name := range all {
+		if datedName.MatchString(name) {
+			names = append(names, name)
+		} else if saved, err := readManifest(filepath.Join(dir, name)); err == nil {
+			savedStates = append(savedStates, saved.State)
+		}
+	}
+	return names, savedStates, err
+}
+
 // removeOldBackups deletes the oldest backups beyond maxRetainedBackups, each manifest before its state.
 func removeOldBackups(dir string) error {
-	names, err := listManifests(dir)
+	names, savedStates, err := listRotation(dir)
 	if err != nil {
 		return err
 	}
 	for len(names) > maxRetainedBackups {
 		manifestPath := filepath.Join(dir, names[0])
-		if err := errors.Join(durable.Remove(manifestPath), durable.Remove(stateFileOf(manifestPath))); err != nil {
+		err := durable.Remove(manifestPath)
+		if !slices.Contains(savedStates, stateFileOf(names[0])) {
+			err = errors.Join(err, durable.Remove(stateFileOf(manifestPath)))
+		}
+		if err != nil {
 			return err
 		}
 		names = names[1:]

@@ -105,7 +105,7 @@ with_own_keys:
     zh: 删除最旧的文件，超过 `files.store_files` 时同样如此。
 - what: {en: disk for the last three backups and the events of each child, zh: 每个下级最近三份备份及其事件所用的磁盘空间}
   key: backup.quota
-  default: {size: 10 GiB}
+  default: {en: "an equal share of half the volume, at least 10 GiB", zh: 均分卷容量的一半，至少 10 GiB}
   metric: fengsui_child_backup_bytes
   files: [backups]
   when_reached: {en: "A backup that does not fit is refused, and the child's health warns.", zh: 放不下的备份被拒绝，该下级的健康检查告警。}

@@ -3,6 +3,7 @@ package backupmod
 import (
 	"cmp"
 	"context"
+	"flag"
 	"path/filepath"
 
 	"fengsui/node/api"
@@ -35,7 +36,9 @@ func runNodeBackup(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
-	if *hours != 0 {
+	hasHours := false
+	f.Visit(func(given *flag.Flag) { hasHours = hasHours || given.Name == "hours" })
+	if hasHours {
 		return scheduleBackups(ctx, f, c, ScheduleChange{Hours: *hours, Dir: dir})
 	}
 	progress := e.Progress()

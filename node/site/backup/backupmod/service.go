@@ -137,7 +137,7 @@ func (m *Module) openBackups() error {
 	m.store = &backup.Store{
 		Dir:   filepath.Join(m.Config.Data, childBackupsDir),
 		Name:  m.Config.Site + "/" + m.Config.Node,
-		Quota: m.computeChildQuota,
+		Quota: m.ComputeChildQuota,
 	}
 	takeEvents := eventbackup.NewHandler(m.store)
 	m.store.Handlers = map[string]backup.Handler{backup.KindEvents: takeEvents, backup.KindEventsAndKept: takeEvents}
@@ -180,11 +180,12 @@ func (m *Module) contents(w *backup.Writer) (any, error) {
 	}.Save(w)
 }
 
-// computeChildQuota returns the bytes for each child's backups. Unless they are set, the children share half of the disk.
-func (m *Module) computeChildQuota() int64 {
+// ComputeChildQuota returns the bytes for each child's backups. Unless they are set, the children share half of the disk.
+func (m *Module) ComputeChildQuota() int64 {
 	quota := m.ConfigInForce().Backup.Quota
+	isSet := m.Live.Load().IsSet("backup.quota") || quota != config.Default().Backup.Quota
 	var volume syscall.Statfs_t
-	if m.Live.Load().IsSet("backup.quota") || quota != config.Default().Backup.Quota || syscall.Statfs(m.Config.Data, &volume) != nil {
+	if isSet || syscall.Statfs(m.Config.Data, &volume) != nil {
 		return quota
 	}
 	site, _ := m.tree.View() // the default holds if the ledger cannot be read
