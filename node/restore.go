@@ -65,7 +65,8 @@ type RestoreOptions struct {
 	Key       string // the recovery key, as the operator entered it
 	Logger    *slog.Logger
 	Progress  func(step string)
-	ListenTCP bool // as in InitOptions
+	ListenTCP bool     // as in InitOptions
+	Engine    []string // as in Options
 }
 
 // Restore rebuilds a site from a backup, with this node as its first node. cfg.Data must not hold a node. If it is run
@@ -185,17 +186,19 @@ func Restore(ctx context.Context, cfg config.Config, opt RestoreOptions) (*Recov
 	vault := sealfile.Vault{Sealer: cred.Sealer}
 	if stores := eventbackup.ListStores(backupCopy.Dir()); len(stores) > 0 {
 		opt.Progress("copying logs and traffic events")
-		out.restoreEvents(ctx, stores, cfg.Data, vault)
+		out.restoreEvents(ctx, stores, cfg.Data, opt.Engine, vault)
 	}
 	out.restoreKept(ctx, backupCopy.Dir(), restoredConfig, vault)
 	return out, nil
 }
 
 // restoreEvents restores the backed-up event stores, and notes in r what could not be restored.
-func (r *RecoveryResult) restoreEvents(ctx context.Context, stores []string, data string, vault sealfile.Vault) {
+func (r *RecoveryResult) restoreEvents(
+	ctx context.Context, stores []string, data string, engine []string, vault sealfile.Vault,
+) {
 	r.Missing = slices.DeleteFunc(r.Missing, func(n nodefiles.Note) bool { return n.Topic == "events" })
 	var problems []error
-	r.EventDays, problems = eventbackup.Restore(ctx, stores, data, vault)
+	r.EventDays, problems = eventbackup.Restore(ctx, stores, data, engine, vault)
 	for _, problem := range problems {
 		r.AddMissing("events", "%v", problem)
 	}

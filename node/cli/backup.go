@@ -3,6 +3,7 @@ package cli
 import (
 	"context"
 	"fmt"
+	"os"
 	"strings"
 	"time"
 
@@ -12,6 +13,7 @@ import (
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/siem/eventsmod"
 	"fengsui/node/site/backup/nodefiles"
 )
 
@@ -76,7 +78,12 @@ func runNodeRestore(ctx context.Context, e command.Env, args []string) error {
 	if err != nil {
 		return err
 	}
+	self, err := os.Executable()
+	if err != nil {
+		return fmt.Errorf("find this program: %w", err)
+	}
 	r, err := node.Restore(ctx, *cfg, node.RestoreOptions{
+		Engine:    []string{self, eventsmod.EngineSubcommand},
 		From:      *from,
 		Key:       string(key),
 		Logger:    logger,

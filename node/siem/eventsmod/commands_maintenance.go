@@ -162,7 +162,12 @@ in too, without duplicates. The node must belong to the site that made the backu
 					if _, err := os.Stat(backupDir); errors.Is(err, os.ErrNotExist) {
 						return maintenance.CopySummary{}, nil
 					}
-					return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, vault)
+					self, err := os.Executable()
+					if err != nil {
+						return maintenance.CopySummary{}, fmt.Errorf("find this program: %w", err)
+					}
+					engineCommand := []string{self, EngineSubcommand}
+					return maintenance.Restore(ctx, backupDir, s.dir, s.class, s.engine, engineCommand, vault)
 				})
 		},
 	}

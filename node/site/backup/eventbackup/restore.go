@@ -47,7 +47,9 @@ func ListStores(backupDir string) (stores []string) {
 
 // Restore copies backed-up stores into the data directory of a stopped node, the logs first. It returns the number of
 // days that each class has afterwards, and what could not be restored.
-func Restore(ctx context.Context, stores []string, data string, vault sealfile.Vault) (map[string]int, []error) {
+func Restore(
+	ctx context.Context, stores []string, data string, engineCommand []string, vault sealfile.Vault,
+) (map[string]int, []error) {
 	dayCounts := map[string]int{}
 	var problems []error
 	for _, class := range []string{classLogs, classTraffic} {
@@ -57,7 +59,7 @@ func Restore(ctx context.Context, stores []string, data string, vault sealfile.V
 			if !hasClass(store, class) {
 				continue
 			}
-			summary, err := maintenance.Restore(ctx, from, dir, class, nil, vault)
+			summary, err := maintenance.Restore(ctx, from, dir, class, nil, engineCommand, vault)
 			if err != nil {
 				problems = append(problems,
 					fmt.Errorf("%w; to go on, run fengsui store restore --from %s", err, store))

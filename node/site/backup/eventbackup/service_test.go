@@ -84,7 +84,7 @@ func (c *county) dayDir(class string, daysAgo int) string {
 	return filepath.Join(c.Data, "store", class, "data", "partitions", nameDay(daysAgo))
 }
 
-// storeDay makes a day consist of one part, which has as many rows as bytes.
+// storeDay makes a day consist of one part, which has as many rows as bytes. Parts of different sizes share no time.
 func (c *county) storeDay(class string, daysAgo, size int) {
 	dir := filepath.Join(c.dayDir(class, daysAgo), "datadb")
 	part := fmt.Sprintf("%016X", size)
@@ -92,7 +92,7 @@ func (c *county) storeDay(class string, daysAgo, size int) {
 	check(c.t, os.MkdirAll(filepath.Join(dir, part), 0o700))
 	for name, content := range map[string]string{
 		"parts.json":            `["` + part + `"]`,
-		part + "/metadata.json": fmt.Sprintf(`{"RowsCount":%d}`, size),
+		part + "/metadata.json": fmt.Sprintf(`{"RowsCount":%d,"MinTimestamp":%[1]d,"MaxTimestamp":%[1]d}`, size),
 		part + "/values.bin":    strings.Repeat("x", size),
 	} {
 		check(c.t, os.WriteFile(filepath.Join(dir, name), []byte(content), 0o600))
@@ -119,7 +119,7 @@ func (c *county) copyExpecting(want telemetry.State, wantDetail string) {
 func (c *county) checkRestored(class string, daysAgo ...int) string {
 	c.t.Helper()
 	data := c.t.TempDir()
-	_, problems := Restore(c.t.Context(), ListStores(c.backupDir()), data, c.Vault)
+	_, problems := Restore(c.t.Context(), ListStores(c.backupDir()), data, nil, c.Vault)
 	got, err := maintenance.Days(filepath.Join(data, "store", class))
 	check(c.t, err)
 	var want []string

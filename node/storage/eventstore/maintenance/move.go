@@ -177,30 +177,43 @@ func (m *Move) moveChunk(
 			return 0, err
 		}
 	}
-	var batch []victorialogs.Row
-	pendingBytes := 0
-	send := func() error {
-		err := m.To.Copy(ctx, class, batch)
-		rows += uint64(len(batch))
-		batch = batch[:0]
-		pendingBytes = 0
-		return err
-	}
+	batch := rowBatch{to: m.To, class: class}
 	err = m.From.Query(ctx, class, q, func(r victorialogs.Row) error {
 		if inCluster[sequenceOf(r)] {
 			return nil
 		}
-		batch = append(batch, r)
-		for _, v := range r {
-			pendingBytes += len(v.Name) + len(v.Text)
-		}
-		if len(batch) >= batchRows || pendingBytes >= batchBytes {
-			return send()
-		}
-		return nil
+		return batch.add(ctx, r)
 	})
 	if err == nil {
-		err = send()
+		err = batch.send(ctx)
 	}
-	return rows, err
+	return batch.sentRows, err
+}
+
+// rowBatch copies rows to a store, many at a time.
+type rowBatch struct {
+	to       *victorialogs.Store
+	class    event.Class
+	rows     []victorialogs.Row
+	bytes    int
+	sentRows uint64
+}
+
+func (b *rowBatch) add(ctx context.Context, r victorialogs.Row) error {
+	b.rows = append(b.rows, r)
+	for _, v := range r {
+		b.bytes += len(v.Name) + len(v.Text)
+	}
+	if len(b.rows) >= batchRows || b.bytes >= batchBytes {
+		return b.send(ctx)
+	}
+	return nil
+}
+
+func (b *rowBatch) send(ctx context.Context) error {
+	err := b.to.Copy(ctx, b.class, b.rows)
+	b.sentRows += uint64(len(b.rows))
+	b.rows = b.rows[:0]
+	b.bytes = 0
+	return err
 }

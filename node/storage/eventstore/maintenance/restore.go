@@ -23,11 +23,13 @@ import (
 
 // Restore copies the days of events that the storage at storageDir lacks from the backup in backupDir. The events of a
 // day are stored in parts, which are immutable directories written by the storage engine. If no engine is running
-// (engine is nil), Restore also adds missing parts to existing days.
+// (engine is nil), Restore also adds the missing events to existing days. To compare those, it starts engines on
+// copies, with engineCommand.
 //
 // Damaged items in the backup are reported, and do not prevent the rest from being restored.
 func Restore(
-	ctx context.Context, backupDir, storageDir, storageName string, engine Engine, vault sealfile.Vault,
+	ctx context.Context, backupDir, storageDir, storageName string, engine Engine, engineCommand []string,
+	vault sealfile.Vault,
 ) (summary CopySummary, err error) {
 	entries, err := os.ReadDir(backupDir)
 	if err != nil {
@@ -70,8 +72,11 @@ func Restore(
 			// backup.
 			disjoint, err = addSources(storageDir, day, index.Sources)
 		}
+		if err == nil && !disjoint {
+			err = dropStoredEvents(ctx, stagingDir, dayPath(storageDir, day), engineCommand)
+		}
 		if err == nil {
-			err = mergeDay(stagingDir, dayPath(storageDir, day), disjoint, &summary)
+			err = mergeDay(stagingDir, dayPath(storageDir, day), &summary)
 		}
 		if err == nil && engine != nil {
 			err = engine.Attach(ctx, day)
@@ -86,11 +91,8 @@ func Restore(
 }
 
 // mergeDay moves an unpacked day into the store. The store may already have that day, for example if the node was
-// rebuilt on the day of a disk failure.
-//
-// If the sources are disjoint, the existing day gains all parts. Otherwise it gains only the parts whose time range
-// overlaps none of its own parts, so that no event is duplicated.
-func mergeDay(stagingDir, dayDir string, disjoint bool, summary *CopySummary) error {
+// rebuilt on the day of a disk failure. The two must have no event in common.
+func mergeDay(stagingDir, dayDir string, summary *CopySummary) error {
 	candidates, err := listParts(stagingDir)
 	if err != nil {
 		return err
@@ -107,14 +109,7 @@ func mergeDay(stagingDir, dayDir string, disjoint bool, summary *CopySummary) er
 	if err != nil {
 		return err
 	}
-	candidates = slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(existingParts, p) })
-	mayDuplicateEvents := func(p string) bool {
-		return !disjoint && holdsEvents(p) && overlaps(filepath.Join(stagingDir, p), dayDir, existingParts)
-	}
-	added := slices.DeleteFunc(slices.Clone(candidates), mayDuplicateEvents)
-	if len(added) < len(candidates) {
-		summary.Skipped = append(summary.Skipped, filepath.Base(dayDir))
-	}
+	added := slices.DeleteFunc(candidates, func(p string) bool { return slices.Contains(existingParts, p) })
 	// A part holds either events or an index of log streams. Index parts are added only if at least one part with
 	// events is added too.
 	if slices.ContainsFunc(added, holdsEvents) {

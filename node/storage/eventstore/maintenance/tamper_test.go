@@ -160,7 +160,7 @@ func TestNoEditOfABackupIsRestoredSilently(t *testing.T) {
 	for range 80 {
 		files, edit := original.Edit(random)
 		to := t.TempDir()
-		summary, err := Restore(t.Context(), files.Write(t), to, "logs", nil, vault)
+		summary, err := Restore(t.Context(), files.Write(t), to, "logs", nil, nil, vault)
 		if err == nil && len(summary.Damaged) == 0 && !files.Equal(original) {
 			t.Errorf("%s: got %+v, want damage", edit, summary)
 		}

@@ -208,15 +208,15 @@ func TestABackupBringsBackWhatIsLost(t *testing.T) {
 	if days, err = victorialogs.OpenDays(filepath.Join(other, "logs")); err != nil || days == nil {
 		t.Fatalf("the engine runs: %v, %v", days, err)
 	}
-	if back, _ := Restore(t.Context(), to, filepath.Join(other, "logs"), "alerts", days,
+	if back, _ := Restore(t.Context(), to, filepath.Join(other, "logs"), "alerts", days, nil,
 		vault); back.Days > 0 || len(back.Damaged) != 3 {
 		t.Error("logs were brought back as alerts")
 	}
-	back, err := Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, vault)
+	back, err := Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, nil, vault)
 	if err != nil || back.Days != 3 || count(t, s) != lines {
 		t.Errorf("%+v, %v: %d lines", back, err, count(t, s))
 	}
-	if back, err = Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days,
+	if back, err = Restore(t.Context(), to, filepath.Join(other, "logs"), "logs", days, nil,
 		vault); err != nil || len(back.Skipped) != 3 {
 		t.Errorf("once more: %+v, %v", back, err)
 	}
@@ -242,7 +242,7 @@ func TestTheDayOfTheDisasterComesBackBesideWhatCameSince(t *testing.T) {
 		t.Fatalf("a backup of the new machine, before anything is back: %+v, %v", hasty, err)
 	}
 	for _, days := range []int{3, 0} {
-		if back, err := Restore(t.Context(), to, filepath.Join(anew, "logs"), "logs", nil,
+		if back, err := Restore(t.Context(), to, filepath.Join(anew, "logs"), "logs", nil, nil,
 			vault); err != nil || back.Days != days || len(back.Skipped) > 0 {
 			t.Fatalf("%+v, %v", back, err)
 		}
@@ -264,7 +264,7 @@ func TestDamageInABackupKeepsNothingElseBackAndIsMended(t *testing.T) {
 	if err := os.Truncate(files[0], 100); err != nil {
 		t.Fatal(err)
 	}
-	if back, err := Restore(t.Context(), to, t.TempDir(), "logs", nil,
+	if back, err := Restore(t.Context(), to, t.TempDir(), "logs", nil, nil,
 		vault); err != nil || back.Days != 3 || len(back.Damaged) != 1 {
 		t.Errorf("%+v, %v", back, err)
 	}
