@@ -82,6 +82,7 @@ func TestDecisionsOnHostsOutliveRoutineTriageAndARestore(t *testing.T) {
 		})
 		// The history evicts what expires first, so these acts stand for the triage of later days.
 		for day := range 20 {
+			s.pass(15 * time.Second)
 			sure(history.Append(ctx, "close", acts.Draft{
 				Case:    acts.Case{Topic: "triage", Home: county.node.Site, Key: fmt.Sprint(day)},
 				Body:    make([]byte, 1000),
@@ -94,6 +95,19 @@ func TestDecisionsOnHostsOutliveRoutineTriageAndARestore(t *testing.T) {
 			n.off()
 			n.on()
 			n.awaitStatesByHost(want)
+			if left := sure(n.node.triage().Decisions.History.Read(triage.CaseOf(groups[0])))[0]; len(left) > 0 {
+				t.Errorf("the history of %s still has the closing act, want it evicted", n.cfg.Site)
+			}
+			if g, _, err := n.node.triage().Service.Group(ctx, groups[0]); err != nil || g.State != triage.StateDone {
+				t.Errorf("the group at %s is %s, %v, want it done", n.cfg.Site, g.State, err)
+			}
+		}
+		if closed := sure(county.node.triage().Service.Closed(0)); closed[string(groups[0])].IsZero() {
+			t.Errorf("the county counts %d closed groups, and not the evicted one", len(closed))
+		}
+		sure(county.node.triage().Service.Decide(ctx, officer, triage.Decision{Verb: triage.Reopen, Groups: groups[:1]}))
+		if g, _, err := county.node.triage().Service.Group(ctx, groups[0]); err != nil || g.State != triage.StateOpen {
+			t.Errorf("the reopened group is %s, %v, want it open", g.State, err)
 		}
 		county.healthRestore("n2", backup, key).awaitStatesByHost(want)
 	})

@@ -6,5 +6,8 @@
 // of its own acts are replicated, and return after a restore. Its copies of other sites' acts stay local, because no
 // site may speak for another.
 //
+// Once the expiring log is half full, each site also saves its alert groups' acts among its observations, so that a
+// group keeps its state after an eviction.
+//
 // [History] stores an action on many cases as one act, a bundle.
 package decisionlog

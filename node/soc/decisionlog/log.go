@@ -30,6 +30,8 @@ type Log struct {
 	// Neighbours lists the parent and the children.
 	Neighbours func() ([]identity.Site, error)
 
+	overflow *overflow // may be nil
+
 	mu    sync.Mutex
 	index copyIndex
 	// standingTopic is the topic of which every act stands.
@@ -45,11 +47,11 @@ type Log struct {
 
 // Read implements actlog.Log.
 func (l *Log) Read(cases ...acts.Case) ([][]acts.Act, error) {
-	lists, copies, err := l.readBoth(cases)
-	for i := range lists {
-		lists[i] = mergeActs(lists[i], copies[i])
+	history, copies, err := l.readBoth(cases)
+	if err != nil {
+		return nil, err
 	}
-	return lists, err
+	return l.mergeAll(cases, history, copies)
 }
 
 // readBoth returns the acts of each case in the history, and those of which there are copies.
@@ -92,6 +94,9 @@ func (l *Log) Changes(after uint64, each func(acts.Case, identity.Site)) (uint64
 		added = ix.listAfter(after >> lastingShift)
 		lasting = ix.position
 	})
+	if err == nil && after == 0 && l.needsOverflow() {
+		err = l.listOverflow(each)
+	}
 	if err != nil {
 		return after, err
 	}
@@ -145,12 +150,16 @@ func (l *Log) Append(ctx context.Context, auditLabel string, drafts ...acts.Draf
 	if err != nil {
 		return nil, err
 	}
+	all, err := l.mergeAll(listCases(drafts), history, copies)
+	if err != nil {
+		return nil, err
+	}
 	now := time.Now()
 	var ids []string
 	var forHistory []acts.Draft
 	var toCopy []acts.Act
 	for i, d := range drafts {
-		a, err := rebaseDraft(l.History.Expiring, &d, mergeActs(history[i], copies[i]), history[i], now)
+		a, err := rebaseDraft(l.History.Expiring, &d, all[i], history[i], now)
 		if err != nil {
 			return nil, err
 		}

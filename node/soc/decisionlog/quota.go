@@ -68,7 +68,7 @@ func (l *Log) CheckQuotas() (problems []string, needsAttention bool) {
 	describe("the triage history from %s uses %d%% of %d MiB, beyond which the oldest is evicted", history)
 	needsAttention = len(problems) > 0
 	if dropped := l.History.Expiring.Dropped(); dropped > 0 {
-		problems = append(problems, fmt.Sprintf("%d records of the triage history were evicted, so old groups may appear open", dropped))
+		problems = append(problems, fmt.Sprintf("%d records of the triage history were evicted from the ledger", dropped))
 	}
 	return problems, needsAttention
 }

@@ -70,7 +70,7 @@ func (svc *Service) Closed(foldWindow time.Duration) (map[string]time.Time, erro
 			}
 		}
 	}
-	expired := time.Now().Add(-actRetention)
+	expired := time.Now().Add(-ActRetention)
 	maps.DeleteFunc(c.closedUpTo, func(_ string, upTo time.Time) bool { return upTo.Before(expired) })
 	if excess := len(c.closedUpTo) - maxClosedGroups; excess > 0 {
 		for _, id := range slices.Sorted(maps.Keys(c.closedUpTo))[:excess] {

@@ -364,8 +364,8 @@ func (svc *Service) draftActs(
 		hist := deriveHistory(actLists[0])
 		action, refusal := evaluate(i, hist)
 		dayStart, _ := id.dayStart()
-		expires := dayStart.Add(actRetention)
-		// A group's acts are kept for actRetention from the start of the group's day. Refuse the action if they have
+		expires := dayStart.Add(ActRetention)
+		// A group's acts are kept for ActRetention from the start of the group's day. Refuse the action if they have
 		// expired, or would expire before the action's order ends.
 		// For an action without an order, the comparison is with the current time.
 		if action != nil && !expires.After(action.Order.laterOfEndAnd(time.Now())) {

@@ -27,9 +27,9 @@ const (
 	// all sites must use the same day boundaries.
 	DayOffset = chinatime.Offset
 	dayLayout = "20060102"
-	// actRetention is how long the recorded analyst actions (acts) on a group are kept after the group's day. It is
+	// ActRetention is how long the recorded analyst actions (acts) on a group are kept after the group's day. It is
 	// long enough for an annual inspection.
-	actRetention = 400 * day
+	ActRetention = 400 * day
 	// hashBytes is large enough that an attacker cannot find an address whose alerts collide with a group marked as a
 	// false positive.
 	hashBytes = 10

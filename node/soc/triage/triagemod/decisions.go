@@ -10,6 +10,7 @@ import (
 	"fengsui/node/infra/background"
 	"fengsui/node/infra/telemetry"
 	"fengsui/node/soc/decisionlog"
+	"fengsui/node/soc/triage"
 )
 
 const reviewInterval = 10 * time.Second
@@ -18,6 +19,7 @@ const reviewInterval = 10 * time.Second
 func (m *Module) openDecisions(expiring *acts.Log) {
 	m.Decisions = &decisionlog.Log{Lasting: m.tree.LastingLog, Neighbours: m.tree.ListNeighbours}
 	m.Decisions.History = &decisionlog.History{Expiring: expiring}
+	m.Decisions.OpenOverflow(m.Observations, triage.CaseOf("").Topic, triage.ActRetention)
 	m.Health.Add("decisions", m.checkDecisions)
 }
 
@@ -37,6 +39,9 @@ func (m *Module) runGroups(ctx context.Context) error {
 		m.Jobs.Run(ctx, background.Job{
 			Name: "review false positives",
 			Pass: background.Every(reviewInterval, m.Service.ReviewMarks),
+		}, background.Job{
+			Name: "save the states of old alert groups",
+			Pass: background.Every(reviewInterval, m.Decisions.SaveOverflow),
 		})
 	})
 	return m.Service.Run(ctx)
