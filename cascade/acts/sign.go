@@ -31,6 +31,7 @@ func itemOf(a *wire.Act) attest.Item {
 		Origin: identity.Site(a.GetOrigin()),
 		Digest: gmcrypto.SM3(digest(a), a.GetMark()),
 		Proof:  a.GetProof(),
+		Dated:  time.Unix(0, max(a.GetAt(), a.GetOrder())),
 	}
 }
 

@@ -20,23 +20,29 @@ func must[T any](v T, err error) T {
 	return v
 }
 
-type memory map[string][]byte
+type memory map[string]record
 
-func (m memory) Get(id string) ([]byte, bool, error) { r, ok := m[id]; return r, ok, nil }
+type record struct {
+	data []byte
+	put  time.Time
+}
+
+func (m memory) Get(id string) ([]byte, bool, error) { r, ok := m[id]; return r.data, ok, nil }
 func (memory) Sync(context.Context)                  {}
 
 func (m memory) Put(_ context.Context, id, _ string, data []byte) error {
-	m[id] = data
+	m[id] = record{data, time.Now()}
 	return nil
 }
 
-func (m memory) Count(prefix string) (n int, _ error) {
-	for id := range m {
+func (m memory) List(prefix string) (map[string]time.Time, error) {
+	found := map[string]time.Time{}
+	for id, r := range m {
 		if strings.HasPrefix(id, prefix) {
-			n++
+			found[id] = r.put
 		}
 	}
-	return n, nil
+	return found, nil
 }
 
 type site struct {
@@ -205,4 +211,51 @@ func BenchmarkPage(b *testing.B) {
 	for b.Loop() {
 		county.pass(city, county.items(1024), nil)
 	}
+}
+
+func TestAReplacedKeySignsNothingThatIsDatedLater(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		province := newSite("440000", nil)
+		city := newSite("440100", province)
+		relay := func(signer *site, dated time.Time) string {
+			items := signer.items(1)
+			chains := must(signer.Send(t.Context(), Acts, items))
+			items[0].Dated = dated
+			must(0, province.Receive(t.Context(), Acts, city.cfg.Site, chains, items))
+			return outcome(items[0])
+		}
+		old := newSite("440106", city)
+		relay(old, time.Now())
+		<-time.After(day)
+		beforeChange := time.Now()
+		current := newSite("440106", city)
+		relay(current, time.Now())
+		<-time.After(day)
+
+		for _, c := range []struct {
+			name   string
+			signer *site
+			dated  time.Time
+			want   string
+		}{
+			{"a backlog of the old key", old, beforeChange, "signed"},
+			{"a new item of the old key", old, time.Now(), "refused"},
+			{"a new item of the current key", current, time.Now(), "signed"},
+		} {
+			if got := relay(c.signer, c.dated); got != c.want {
+				t.Errorf("%s is %s, want %s", c.name, got, c.want)
+			}
+		}
+
+		// The city's clock was behind when it certified the next key.
+		next := newSite("440106", city)
+		early := beforeChange.Add(-day)
+		next.chain[0] = must(identity.IssueSite(city.key, city.chain[0], "440106", "", next.key.Public(), early, 30*day))
+		for range 2 {
+			if got := relay(next, time.Now()); got != "signed" {
+				t.Errorf("an item of a key with an early certificate is %s, want signed", got)
+			}
+			<-time.After(day)
+		}
+	})
 }

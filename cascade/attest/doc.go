@@ -8,6 +8,7 @@
 // A proof identifies its key but holds no certificates. The key's certificates are sent with each page of items and
 // stored once. A proof therefore stays valid when the same key gets a new certificate. Certificate dates are ignored,
 // so a signature also stays valid after the site changes its key, the tree changes its root, or a site joins a tree.
+// But a relayed item is refused if it is dated after this site has seen the successor of its key.
 //
 // Health, the states of policies and the answers to queries are not signed by their origin.
 //

@@ -96,6 +96,29 @@ func (s *Service) loadKey(name string) (*key, error) {
 	return s.verifyChain(stored), nil
 }
 
+// findReplacement returns when this site first saw a successor of a key, or the zero time. A successor was both
+// certified and seen later, so that a parent's wrong clock cannot end the key that is in use.
+func (s *Service) findReplacement(k *key) (replaced time.Time, _ error) {
+	firstSeen, err := s.cfg.Store.List(fmt.Sprintf("key/%s/", k.Site))
+	ownSeen, isStored := firstSeen[k.name()]
+	if !isStored {
+		return time.Time{}, err
+	}
+	for name, seen := range firstSeen {
+		if !seen.After(ownSeen) || !replaced.IsZero() && seen.After(replaced) {
+			continue
+		}
+		other, err := s.loadKey(name)
+		if err != nil {
+			return time.Time{}, err
+		}
+		if other != nil && other.Chain[0].NotBefore().After(k.Chain[0].NotBefore()) {
+			replaced = seen
+		}
+	}
+	return replaced, nil
+}
+
 // storeKey stores a key, unless the store already has as good a chain for it. If the keys of its site's city or county
 // have reached their limit, it drops the key and returns nil.
 func (s *Service) storeKey(ctx context.Context, k *key) error {
@@ -105,11 +128,11 @@ func (s *Service) storeKey(ctx context.Context, k *key) error {
 	}
 	// The first four digits of a site code identify the city, and the first six the county.
 	for digits, limit := range map[int]int{4: cityKeysMax, 6: countyKeysMax} {
-		n, err := s.cfg.Store.Count(fmt.Sprintf("key/%.*s", digits, k.Site))
+		inArea, err := s.cfg.Store.List(fmt.Sprintf("key/%.*s", digits, k.Site))
 		if err != nil {
 			return err
 		}
-		if n >= limit {
+		if len(inArea) >= limit {
 			s.cfg.Logger.Debug("no room for another signing key", "id", k.name())
 			return nil
 		}

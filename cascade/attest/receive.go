@@ -13,12 +13,15 @@ import (
 const (
 	rootWait         = 15 * time.Second
 	rootPollInterval = time.Second
+	// maxClockLead is how far an origin's clock may have been ahead when it signed its last items with an old key.
+	maxClockLead = time.Hour
 )
 
 var (
 	errAltered    = errors.New("its signature does not match: it was changed on the way")
 	errUnsigned   = errors.New("it is unsigned")
 	errUnknownKey = errors.New("it is signed with a key that this tree has not certified")
+	errReplaced   = errors.New("it is dated after its key was replaced")
 )
 
 // pageVerifier holds the state of one call of Receive. A page is one batch of items from a neighbouring site, via.
@@ -26,9 +29,10 @@ type pageVerifier struct {
 	*Service
 	kind     Kind
 	via      identity.Site
-	keys     map[string]*key  // signing keys by name; nil for a key that is unknown
-	usedKeys map[*key]bool    // the keys that have signed an accepted item
-	checked  map[string]error // results of signature checks, by key, message and signature
+	keys     map[string]*key    // signing keys by name; nil for a key that is unknown
+	usedKeys map[*key]bool      // the keys that have signed an accepted item
+	checked  map[string]error   // results of signature checks, by key, message and signature
+	replaced map[*key]time.Time // results of findReplacement
 }
 
 // Receive verifies a page of items sent by the neighbouring site via. chains holds the certificate chains of the
@@ -54,6 +58,7 @@ func (s *Service) Receive(ctx context.Context, kind Kind, via identity.Site, cha
 		keys:     map[string]*key{},
 		usedKeys: map[*key]bool{},
 		checked:  map[string]error{},
+		replaced: map[*key]time.Time{},
 	}
 	if err := verifier.addKeys(ctx, chains); err != nil {
 		return err
@@ -111,7 +116,14 @@ func (v *pageVerifier) verifyItem(item *Item) error {
 		case k == nil:
 			refusal = errUnknownKey
 		default:
-			refusal = v.verifySignature(k, p, item)
+			isLate, err := v.isAfterReplacement(k, item)
+			if err != nil {
+				return err
+			}
+			refusal = errReplaced
+			if !isLate {
+				refusal = v.verifySignature(k, p, item)
+			}
 		}
 	}
 	if refusal != nil {
@@ -120,6 +132,20 @@ func (v *pageVerifier) verifyItem(item *Item) error {
 	}
 	item.Proof = p.bytes()
 	return nil
+}
+
+// isAfterReplacement reports whether an item was made when its origin no longer used the key. That cannot hold for the
+// neighbour's own items, because the link has authenticated it.
+func (v *pageVerifier) isAfterReplacement(k *key, item *Item) (_ bool, err error) {
+	if item.Origin == v.via {
+		return false, nil
+	}
+	replaced, isCached := v.replaced[k]
+	if !isCached {
+		replaced, err = v.findReplacement(k)
+		v.replaced[k] = replaced
+	}
+	return !replaced.IsZero() && item.Dated.After(replaced.Add(maxClockLead)), err
 }
 
 // findKey returns the key that came with the page or is stored, or nil.

@@ -28,6 +28,8 @@ type Item struct {
 	Origin identity.Site
 	Digest [32]byte // covers all data that the origin attests
 	Proof  []byte   // nil: unsigned
+	// Dated is the latest time that the item claims for itself. Only Service.Receive reads it.
+	Dated time.Time
 
 	Own     bool // set by the caller of Service.Send if this site created the item
 	Refused bool // set by Service.Receive if the item fails verification
@@ -42,7 +44,8 @@ type Signer interface {
 // Store holds signing keys. All nodes of the site share it.
 type Store interface {
 	Get(id string) (data []byte, found bool, err error)
-	Count(prefix string) (int, error)
+	// List returns the records whose IDs have a prefix, each with the time at which it was put.
+	List(prefix string) (map[string]time.Time, error)
 	// Put returns once this node can read the record. The parameter what is the text for the audit trail.
 	Put(ctx context.Context, id, what string, data []byte) error
 	// Sync waits until this node has caught up with its site's writes.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"strings"
+	"time"
 
 	"fengsui/cascade/attest"
 	"fengsui/node/infra/telemetry"
@@ -56,14 +57,15 @@ func (s signingStore) Get(id string) ([]byte, bool, error) {
 	return nil, false, err
 }
 
-func (s signingStore) Count(prefix string) (n int, _ error) {
+func (s signingStore) List(prefix string) (map[string]time.Time, error) {
 	all, err := s.records.All()
-	for id := range all {
+	found := map[string]time.Time{}
+	for id, r := range all {
 		if strings.HasPrefix(id, prefix) {
-			n++
+			found[id] = r.Changed
 		}
 	}
-	return n, err
+	return found, err
 }
 
 func (s signingStore) Put(ctx context.Context, id, action string, data []byte) error {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"math"
 	"slices"
+	"time"
 
 	"fengsui/cascade/attest"
 	"fengsui/cascade/wire"
@@ -65,7 +66,7 @@ func (s *Store) verify(ctx context.Context, from identity.Site, chains [][]byte,
 	}
 	items := make([]attest.Item, len(list))
 	for i, e := range list {
-		items[i] = (attest.Item{Origin: e.origin, Proof: e.proof})
+		items[i] = attest.Item{Origin: e.origin, Proof: e.proof, Dated: time.Unix(0, max(e.at, e.signedAt))}
 		if e.proof != nil {
 			items[i].Digest = e.digest()
 		}
