@@ -57,6 +57,24 @@ func (d *delta) revokeWhileCityIsOff() {
 	healthWants(d.t, "site revoke", result, "revoking", "waiting for 440100, which is offline")
 }
 
+func TestARevokedCountysIndicatorsEndAtTheProvince(t *testing.T) {
+	const value = "45.77.31.45"
+	bubble(t, func(s *sim) {
+		d := newDelta(s)
+		sure(0, d.county.intelShare(value))
+		for _, revoker := range []*simNode{d.home, d.province} {
+			d.province.intelAwait("440106 " + value)
+			d.province.wantOutput("intel adopt", value)
+			d.province.intelKnows(value, "active")
+
+			revoker.wantOutput("site revoke", "440106 --reason stolen", "revoked")
+			d.province.intelAwait()
+			d.province.intelKnows(value, "")
+			d.county.joinParent(d.home)
+		}
+	})
+}
+
 func TestAProvinceRevokesACountyAndTheCityInvitesItAgain(t *testing.T) {
 	bubble(t, func(s *sim) {
 		d := newDelta(s)

@@ -62,6 +62,8 @@ type revocationIndex struct {
 	mu       sync.Mutex
 	position uint64
 	cases    map[acts.Case]bool
+	// everRevoked holds the sites that any site above them has revoked, also one that lies below this site.
+	everRevoked map[identity.Site]bool
 }
 
 func (t *Tree) listRevocationCases() (_ []acts.Case, err error) {
@@ -70,13 +72,34 @@ func (t *Tree) listRevocationCases() (_ []acts.Case, err error) {
 	defer index.mu.Unlock()
 	if index.cases == nil {
 		index.cases = map[acts.Case]bool{}
+		index.everRevoked = map[identity.Site]bool{}
 	}
 	index.position, err = t.LastingLog.Changes(index.position, func(c acts.Case, origin identity.Site) {
-		if c.Topic == revocationTopic && c.Home != t.Site && t.Lineage.Contains(origin, t.Site) {
+		if c.Topic != revocationTopic || c.Home == t.Site {
+			return
+		}
+		if t.Lineage.Contains(origin, t.Site) {
 			index.cases[c] = true
+		}
+		if t.Lineage.Above(origin, c.Home) {
+			index.everRevoked[c.Home] = true
 		}
 	})
 	return slices.Collect(maps.Keys(index.cases)), err
+}
+
+// ListRevokedBelow returns the sites at any tier below that were revoked and have not joined again, in order.
+func (t *Tree) ListRevokedBelow() ([]identity.Site, error) {
+	_, err := t.listRevocationCases()
+	t.revocations.mu.Lock()
+	sites := slices.Sorted(maps.Keys(t.revocations.everRevoked))
+	t.revocations.mu.Unlock()
+	if err != nil || len(sites) == 0 {
+		return nil, err
+	}
+	view, err := t.View()
+	isInTree := func(site identity.Site) bool { return view.Find(site.String()).Site != "" }
+	return slices.DeleteFunc(sites, isInTree), err
 }
 
 // readRevocations returns the revocations that this site or one above it has ordered, oldest first.
@@ -170,7 +193,9 @@ func (t *Tree) revoke(ctx context.Context, d register.Decision) error {
 			"%[1]s is a third-party platform: run `fengsui platform revoke %[1]s` at %[2]s", d.Site, parent)
 	case isOrdered && !isChild:
 		return nil
-	case isChild, parent == "", parent == t.Site:
+	case isChild:
+		return t.revokeChild(ctx, d, member)
+	case parent == "", parent == t.Site:
 		return t.Register.Revoke(ctx, d)
 	case site.Site == "" || !t.Lineage.Above(t.Site, d.Site):
 		return api.Problemf(api.CodeRefused, "",
@@ -179,6 +204,15 @@ func (t *Tree) revoke(ctx context.Context, d register.Decision) error {
 	order := revocationOrder{Key: site.Key, Name: site.Name, Parent: parent, By: d.By, Reason: wire.Clip(d.Reason)}
 	subject := acts.Case{Topic: revocationTopic, Home: d.Site, Key: site.Key}
 	return t.appendRevocationAct(ctx, "revocation ordered", subject, revocationAct{Order: &order})
+}
+
+// revokeChild also tells the sites above, to which a revoked site would look like one that is moving.
+func (t *Tree) revokeChild(ctx context.Context, d register.Decision, member *wire.Member) error {
+	if err := t.Register.Revoke(ctx, d); err != nil || t.Parent() == nil {
+		return err
+	}
+	subject := acts.Case{Topic: revocationTopic, Home: d.Site, Key: hex.EncodeToString(member.GetKey())}
+	return t.appendRevocationAct(ctx, "revocation confirmed", subject, revocationAct{Confirmed: listKeys(member)})
 }
 
 func (t *Tree) appendRevocationAct(ctx context.Context, label string, subject acts.Case, act revocationAct) error {

@@ -351,7 +351,7 @@ func (l *leader) applyRules(ctx context.Context) error {
 	// those to the decisions. The last element changes at regular intervals, so that expired reports are noticed.
 	return l.runIfChanged("rules", [...]any{
 		snap.changes, snap.decisionsChange, changed,
-		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children), expiryCheckTick(),
+		l.cfg.Tree.Document(), fmt.Sprint(rules, snap.children, snap.revoked), expiryCheckTick(),
 	}, func() error {
 		return l.commit(ctx, "candidates", "decided by rule", snap.ruleChanges(rules))
 	})

@@ -85,6 +85,7 @@ type snapshot struct {
 	decisions       map[string]*decision
 	decisionsChange uint64 // change counter of the decisions
 	children        []identity.Site
+	revoked         []identity.Site
 	// childOf maps a site to the direct child that is responsible for it. It maps this site to itself, and a site
 	// outside this site's subtree to "".
 	childOf func(identity.Site) identity.Site
@@ -103,13 +104,17 @@ func (s *Service) takeSnapshot() (snap *snapshot, err error) {
 	if err == nil && len(snap.byID) > 0 {
 		snap.childOf, snap.children, err = s.responsibleChildren()
 	}
+	if err == nil && len(snap.byID) > 0 {
+		snap.revoked, err = s.cfg.Revoked()
+	}
 	return snap, err
 }
 
 // activeReports returns the currently valid reports on an item, or nil if none of them is from a site below.
 func (s *snapshot) activeReports(id string) []*report {
 	list := slices.DeleteFunc(slices.Clone(s.byID[id]), func(r *report) bool {
-		return !r.Item.isLive(s.now) || s.childOf(r.Origin) == ""
+		hasOrigin := func(site identity.Site) bool { return s.service.cfg.Tree.Contains(site, r.Origin) }
+		return !r.Item.isLive(s.now) || s.childOf(r.Origin) == "" || slices.ContainsFunc(s.revoked, hasOrigin)
 	})
 	// This site's own report comes last, so it is the first only if there is no other.
 	if len(list) == 0 || list[0].Origin == s.service.cfg.Site {

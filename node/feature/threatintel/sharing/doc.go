@@ -9,7 +9,8 @@
 //
 // An item that a site below has reported is a candidate, which a user or a rule may adopt. Adopted indicators join the
 // site's intelligence store. They go down the tree in the site's catalogue, the policy that lists its indicators.
-// Adopted lessons go down in a separate policy. An adoption ends when the reports of the item are withdrawn or expire.
+// Adopted lessons go down in a separate policy. An adoption ends when the reports of the item are withdrawn or expire,
+// or their site is revoked at any tier.
 // The adopting site never sends an adopted item upward as its own report.
 //
 // A child can issue certificates for any site code below its own, so it could invent sites that agree with it. A child

@@ -89,6 +89,7 @@ type Config struct {
 	Jobs     *background.Runner
 	Parent   func() string                   // "" at the top site
 	Children func() ([]identity.Site, error) // the approved direct children
+	Revoked  func() ([]identity.Site, error) // at any tier below
 	Mask     func(string) string             // hides personal data in a text that leaves the site
 	Raise    func(*alert.Alert)
 	// Issue issues a policy to the sites below. Report tells an issuing site whether its policy was applied here.

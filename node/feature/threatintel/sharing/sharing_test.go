@@ -107,6 +107,7 @@ func newProvince(t testing.TB) *province {
 		Logger:    slog.New(slog.DiscardHandler),
 		Raise:     func(*alert.Alert) { p.alerts++ },
 		Children:  func() ([]identity.Site, error) { return []identity.Site{"440100", "440300"}, nil },
+		Revoked:   func() ([]identity.Site, error) { return nil, nil },
 	})}
 	return p
 }

@@ -41,6 +41,7 @@ func (m *Module) openSharing(intelCfg threatintel.Config, decisions *sharing.Dec
 		Report:    intelCfg.Report,
 		Parent:    func() string { return m.Parent().GetSite() },
 		Children:  m.children,
+		Revoked:   m.tree.ListRevokedBelow,
 		Mask:      m.masking.MaskText,
 	})
 	m.Counter("fengsui_intel_reports_forged_total", "Records of shared intelligence that their origin has not signed.",
