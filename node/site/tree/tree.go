@@ -248,6 +248,11 @@ func (t *Tree) loop(ctx context.Context) error {
 			NoAlarm:   true,
 			Retry:     task.Backoff{First: time.Second, Max: confirmInterval},
 		}),
+		"platform tokens": runJob(background.Job{
+			Name:      "expire the tokens of platforms",
+			Pass:      background.Every(time.Hour, t.Hooks.Platforms.ExpireTokens),
+			EveryNode: true,
+		}),
 		"roll": runJob(background.Job{
 			Name:  "remove revoked nodes",
 			Pass:  background.Every(time.Minute, t.removeRevokedNodes),
