@@ -26,6 +26,8 @@ const (
 
 	// RightWall makes a token that of a wall display. No role grants it, and the token has no other right.
 	RightWall Right = "wall"
+	// RightTAXII lets a token read intelligence by TAXII. It is a part of RightPolicies, and no role lists it.
+	RightTAXII Right = "taxii"
 )
 
 // Rights lists all rights.

@@ -188,6 +188,9 @@ func (a *Account) SiteRoles() []Role { return siteRolesOf(a.Roles) }
 // HasRight reports whether one of the account's roles grants right. RolesGrant covers the built-in roles, and a.granted
 // holds the rights from site-defined roles.
 func (a *Account) HasRight(right Right) bool {
+	if right == RightTAXII {
+		right = RightPolicies
+	}
 	return RolesGrant(a.Roles, right) || slices.Contains(a.granted, right)
 }
 

@@ -103,6 +103,28 @@ func newRightsScene(n *simNode) rightsScene {
 	return r
 }
 
+func TestATAXIITokenOpensNothingElse(t *testing.T) {
+	bubble(t, func(s *sim) {
+		n := s.add("440100", "n1", "")
+		n.ready()
+		person := n.operatorDesk().hire("wu", user.RoleDuty)
+		for right, want := range map[user.Right][2]int{
+			user.RightTAXII:    {http.StatusOK, http.StatusForbidden},
+			user.RightPolicies: {http.StatusOK, http.StatusOK},
+			user.RightAlerts:   {http.StatusForbidden, http.StatusForbidden},
+		} {
+			program := person.withToken(right)
+			for i, path := range []string{api.RouteTAXII, api.Prefix + "/policies"} {
+				answer := httptest.NewRecorder()
+				program.api.ServeHTTP(answer, httptest.NewRequestWithContext(program.as(), http.MethodGet, path, nil))
+				if answer.Code != want[i] {
+					s.t.Errorf("GET %s with the right %s = %d, want %d", path, right, answer.Code, want[i])
+				}
+			}
+		}
+	})
+}
+
 func TestStreamsSendNothingAfterARightIsLost(t *testing.T) {
 	for _, test := range []struct {
 		name                       string

@@ -137,13 +137,13 @@ func intelSourceRoutes(r *api.Router, svc *threatintel.Service) {
 		})
 }
 
-// taxiiHandler serves TAXII. It requires the right to read policies, so that a token made for a partner gives no access
-// to alerts.
+// taxiiHandler serves TAXII. It has a right of its own, so that a token made for a partner opens nothing else.
 func taxiiHandler(router *api.Router, svc *threatintel.Service) http.Handler {
 	server := taxii.Handler(svc, "Fengsui "+router.Core.Site)
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		// Refusal returns nil if the caller has the right that the operation needs.
-		if p := api.CallerOf(r.Context()).Refusal(&api.Operation{Need: user.RightPolicies}); p != nil {
+		operation := &api.Operation{Need: user.RightTAXII, OrNeed: user.RightPolicies}
+		if p := api.CallerOf(r.Context()).Refusal(operation); p != nil {
 			taxii.Refuse(w, p.GetStatus(), p.Error())
 			return
 		}

@@ -75,7 +75,7 @@ const revokeToken = (id: string) =>
       v-if="!isForWall"
       v-model="form.rights"
       :title="t('me.token_permissions')"
-      :values="rights"
+      :values="rights.includes('policies') ? [...rights, 'taxii'] : rights"
       label-group="users.right"
     />
     <label class="labelled">

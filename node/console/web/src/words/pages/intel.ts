@@ -305,8 +305,8 @@ export default {
     no_source: ['暂无来源', 'no sources yet'],
     sharing: ['共享给其他平台', 'Sharing'],
     sharing_help: [
-      '对方用 TAXII 2.1 读取，每个来源是一个集合。口令是一个有“看规则和策略”权限的令牌。',
-      'Other platforms read over TAXII 2.1, with one collection per source. The password is a token with permission to read rules and policies.',
+      '对方用 TAXII 2.1 读取，每个来源是一个集合。口令是一个有“通过 TAXII 读取情报”权限的令牌。',
+      'Other platforms read over TAXII 2.1, with one collection per source. The password is a token with permission to read intelligence over TAXII.',
     ],
   },
 } satisfies Words

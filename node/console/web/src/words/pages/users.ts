@@ -62,6 +62,7 @@ export default {
       cases: ['办理事件、预警和工单', 'Manage cases'],
       own: ['仅看本单位的告警', 'View own unit’s alerts only'],
       wall: ['仅显示大屏', 'Wall display only'],
+      taxii: ['通过 TAXII 读取情报', 'Read intelligence over TAXII'],
     },
     role_permissions: ['角色权限', 'Role permissions'],
     separated_roles_note: ['前三种为三员，每人只能担任一种', 'a user can hold only one of the first three roles'],
