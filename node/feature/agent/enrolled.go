@@ -177,9 +177,6 @@ func RunEnrolled(ctx context.Context, opts Options) error {
 	agent.Logger.Info("the agent has started", "host", agent.state.Name, "site", agent.state.Site,
 		"hears", agent.selfStatus().ActivitySource,
 		"allows", agent.Allow)
-	if slices.Contains(agent.Allow, protocol.DoPatch) && agent.Patches == (software.Origin{}) {
-		agent.Logger.Warn("any package that the site sends runs its scripts as root: --patch-signed or --patch-pins restricts that")
-	}
 	agent.checkInLoop(ctx)
 	return errors.Join(group.Wait(), agent.spool.Close())
 }

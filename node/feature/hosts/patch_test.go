@@ -5,7 +5,6 @@ import (
 	"crypto/sha256"
 	"fmt"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -17,8 +16,7 @@ import (
 func TestAHostInstallsOnlyWhatItsOwnerHasPinned(t *testing.T) {
 	play(t, func(t *testing.T, s *site) {
 		m, deb := s.machine("web", protocol.DoPatch), must(os.ReadFile(agenttest.Deb(t, "portal", "1.1")))
-		m.Patches.Pins = filepath.Join(t.TempDir(), "pins")
-		s.ok(os.WriteFile(m.Patches.Pins, nil, 0o600))
+		m.Patches.Pins = ""
 		s.restart(m)
 		u := must(s.Announce(t.Context(), Notice{
 			Kind:          protocol.DoPatch,
@@ -36,8 +34,11 @@ func TestAHostInstallsOnlyWhatItsOwnerHasPinned(t *testing.T) {
 				t.Fatalf("%s is installed; the update: %+v", got, u)
 			}
 		}
+		push("1.0", "vendor's signature")
+		m.Patches.Pins = s.pin("")
+		s.restart(m)
 		push("1.0", "has not pinned")
-		s.ok(os.WriteFile(m.Patches.Pins, fmt.Appendf(nil, "%x  portal.deb\n", sha256.Sum256(deb)), 0o600))
+		s.pin(fmt.Sprintf("%x  portal.deb", sha256.Sum256(deb)))
 		push("1.1", "")
 	})
 }

@@ -2,7 +2,9 @@ package hosts
 
 import (
 	"bytes"
+	"crypto/sha256"
 	"errors"
+	"fmt"
 	"os"
 	"path/filepath"
 	"slices"
@@ -25,14 +27,15 @@ import (
 
 // patch announces portal 1.1 with a file that holds that package.
 func (s *site) patch(holds string) *Update {
-	file := bytes.NewReader(must(os.ReadFile(agenttest.Deb(s.t, holds, "1.1"))))
+	deb := must(os.ReadFile(agenttest.Deb(s.t, holds, "1.1")))
+	s.pin(fmt.Sprintf("%x", sha256.Sum256(deb)))
 	return must(s.Announce(s.t.Context(), Notice{
 		Kind:          protocol.DoPatch,
 		Name:          "portal",
 		TargetVersion: "1.1",
 		Severity:      "critical",
 		System:        "debian",
-	}, file))
+	}, bytes.NewReader(deb)))
 }
 
 func read(path ...string) string {

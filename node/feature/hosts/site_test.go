@@ -6,6 +6,8 @@ import (
 	"log/slog"
 	"net"
 	"net/netip"
+	"os"
+	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -35,6 +37,7 @@ type site struct {
 	root *identity.Certificate
 	stop func()
 	cut  atomic.Bool
+	pins string // the file of the packages that the hosts' owners accept
 
 	hasOldNodes atomic.Bool
 
@@ -197,9 +200,21 @@ func (s *site) machine(name string, allow ...string) *computer {
 		Firewall:       &wall{},
 		Logger:         s.cfg.Logger,
 	}, stop: func() {}}
+	if slices.Contains(allow, protocol.DoPatch) {
+		m.Patches.Pins = s.pin("")
+	}
 	s.ok(agent.Enrol(s.t.Context(), s.dial, m.Data, name, s.token()))
 	s.restart(m)
 	return m
+}
+
+// pin adds a line to the pins of all hosts, and returns their file.
+func (s *site) pin(line string) string {
+	if s.pins == "" {
+		s.pins = filepath.Join(s.t.TempDir(), "pins")
+	}
+	s.ok(os.WriteFile(s.pins, []byte(read(s.pins)+line+"\n"), 0o600))
+	return s.pins
 }
 
 func (s *site) restart(m *computer) {

@@ -38,7 +38,7 @@ exec ip netns exec neighbour "$0" -e '
 const serving = 'use IO::Socket::INET; $s = IO::Socket::INET->new(LocalPort => 8443, Listen => 9, ReuseAddr => 1); while ($c = $s->accept) { exit if <$c> }'
 
 /** Starts a host that has the package deb, and enrols its agent. */
-export async function startHost({ program, dir, token, name, address, deb, files, allow }) {
+export async function startHost({ program, dir, token, name, address, deb, files, allow, pins }) {
   const [root, data] = [`${dir}/${name}`, `${dir}/${name}-agent`]
   write(root, {
     'var/lib/dpkg/status': '',
@@ -70,7 +70,7 @@ export async function startHost({ program, dir, token, name, address, deb, files
     machine.kill('SIGKILL')
     throw new Error(`${name} was not enrolled`)
   }
-  const terms = allow ? ['--allow', allow, '--libraries', `${root}/var/lib/clamav`] : []
+  const terms = allow ? ['--allow', allow, '--libraries', `${root}/var/lib/clamav`, '--patch-pins', pins] : []
   void inside(program, 'agent', 'run', '--data', data, '--system', root, '--every', '1s', '--hear', 'off', ...terms)
   return {
     root,

@@ -161,8 +161,8 @@ USER:PASSWORD for it. Both are remembered; "agent run --proxy" changes them, and
     library   put signature files into --libraries
     samples   collect programs that appear among the watched files
 
---patch-signed installs only packages that their vendor has signed: for rpm with an imported key, for dpkg through apt's package lists. --patch-pins
-installs only files whose SHA-256 is in FILE, as sha256sum prints it. With both, a package has to meet one.
+A patch needs its vendor's signature: for rpm with an imported key, for dpkg through apt's package lists. --patch-pins
+installs instead the files whose SHA-256 is in FILE, as sha256sum prints it. With --patch-signed too, either is enough.
 
 --watch adds to the files that are watched by default. --system is the root of the host's files, if not /.
 

@@ -16,7 +16,7 @@ import (
 )
 
 // Origin specifies which package files a host's owner accepts. A file must meet one of the conditions that are set. The
-// zero value accepts any file.
+// zero value requires the vendor's signature.
 type Origin struct {
 	Signed bool   // signed by a vendor that the host's package manager trusts
 	Pins   string // a file of SHA-256 digests, as sha256sum prints them
@@ -75,9 +75,6 @@ func parsePins(name, text string) (pins []string, err error) {
 // Verify refuses a file of the named package that the owner does not accept. It installs nothing and runs no script of
 // the package.
 func (m Manager) Verify(ctx context.Context, o Origin, file, name string) error {
-	if o == (Origin{}) {
-		return nil
-	}
 	sum, err := digestOf(file)
 	if err != nil {
 		return err
@@ -88,7 +85,7 @@ func (m Manager) Verify(ctx context.Context, o Origin, file, name string) error 
 		return err
 	case slices.Contains(pins, sum):
 		return nil
-	case !o.Signed:
+	case !o.Signed && o.Pins != "":
 		return fmt.Errorf("the host's owner has not pinned this file (SHA-256 %s)", sum)
 	case m.Format == RPM:
 		err = m.checkRPMSignature(ctx, file)
@@ -96,7 +93,8 @@ func (m Manager) Verify(ctx context.Context, o Origin, file, name string) error 
 		err = m.checkAptLists(ctx, name, sum)
 	}
 	if err != nil {
-		return fmt.Errorf("the host's owner requires the vendor's signature: %w", err)
+		return fmt.Errorf(
+			"the host takes only a package that has its vendor's signature, or is pinned with --patch-pins: %w", err)
 	}
 	return nil
 }

@@ -23,7 +23,7 @@ func TestOnlyPinnedFilesPass(t *testing.T) {
 	dir := t.TempDir()
 	file, o := filepath.Join(dir, "file"), Origin{Pins: filepath.Join(dir, "pins")}
 	agenttest.Write(t, dir, 0o600, map[string]string{"file": "abc"})
-	verifies(t, Manager{}, Origin{}, file, "")
+	verifies(t, Manager{}, Origin{}, file, "vendor's signature")
 	verifies(t, Manager{}, o, file, "no such file")
 	for pins, refusal := range map[string]string{
 		abc + "  portal.deb\n": "",
@@ -66,6 +66,7 @@ func TestADebMustBeInAptsLists(t *testing.T) {
 			sum),
 	})
 	verifies(t, m, Origin{Signed: true}, vendors, "")
+	verifies(t, m, Origin{}, vendors, "")
 	verifies(t, m, Origin{Signed: true}, agenttest.Deb(t, "portal", "1.2"), "do not have this file")
 	if err := m.Verify(t.Context(), Origin{Signed: true}, vendors, vendors); err == nil {
 		t.Error("a file vouches for itself")

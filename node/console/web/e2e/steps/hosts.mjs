@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { hash } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { resolve } from 'node:path'
@@ -32,6 +33,9 @@ export default async function ({ step, person, open, demo, until, examine, shot,
     await page.getByLabel('分组').fill('政务服务中心')
     await press(page, 'dialog', '生成令牌')
     const alike = { program: resolve(demo.program), dir, token: await page.locator('dialog textarea').inputValue(), deb: portal(dir, '2.4.1') }
+    const patch = portal(dir, '2.4.2')
+    write(dir, { pins: hash('sha256', readFileSync(patch)) })
+    alike.pins = `${dir}/pins`
     await page.keyboard.press('Escape')
     hosts.push(await startHost({ ...alike, name: 'portal-01', address: '10.106.8.11', files: configured('yes'), allow: 'isolate,patch,library' }))
     hosts.push(await startHost({ ...alike, name: 'portal-spare', address: '10.106.8.12', files: configured('no'), allow: 'patch,library' }))
@@ -39,7 +43,7 @@ export default async function ({ step, person, open, demo, until, examine, shot,
     hosts[0].serve()
 
     await press(page, '.bar', '发布更新')
-    await page.locator('dialog input[type=file]').setInputFiles(portal(dir, '2.4.2'))
+    await page.locator('dialog input[type=file]').setInputFiles(patch)
     await page.getByLabel('级别').selectOption('critical')
     await page.getByLabel('说明').fill('未登录即可上传文件')
     await check(page, 'announcing')
