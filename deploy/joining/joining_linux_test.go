@@ -16,11 +16,12 @@ import (
 // setupFlags keep a site small, and leave nothing on the machine that runs the test.
 const setupFlags = " --no-service --builtin=false"
 
-// findCommands returns the command of each site, as `site invite --table` has printed it.
+// findCommands returns the command of each site, as `site invite --table` has printed it. Flags may be appended.
 func findCommands(output string) map[string]string {
 	commands := map[string]string{}
-	for _, match := range regexp.MustCompile(`(?m)^# (\d+) .*\n(fengsui setup .*)$`).FindAllStringSubmatch(output, -1) {
-		commands[match[1]] = match[2] + setupFlags
+	printed := regexp.MustCompile(`(?m)^# (\d+) .*\n(fengsui setup --invite - <<END)\n(.*\nEND)$`)
+	for _, match := range printed.FindAllStringSubmatch(output, -1) {
+		commands[match[1]] = fmt.Sprintf("setup() {\n%s \"$@\"\n%s\n}; setup%s", match[2], match[3], setupFlags)
 	}
 	return commands
 }

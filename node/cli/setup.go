@@ -203,9 +203,8 @@ func (s *setup) parse(args []string) error {
 	}
 	s.english = strings.HasPrefix(cmp.Or(*lang, s.env.Getenv(config.EnvLanguage), s.env.Getenv("LC_ALL"),
 		s.env.Getenv("LC_MESSAGES"), s.env.Getenv("LANG")), "en")
-	mayPrompt := !s.acceptDefaults && !*f.JSON
-	if in, ok := s.env.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) && mayPrompt {
-		s.input = bufio.NewReader(in)
+	if mayPrompt := !s.acceptDefaults && !*f.JSON; mayPrompt {
+		s.input = s.openTerminal()
 	}
 	// Unless a data directory is given, root uses the system default, and other users use their XDG data directory. The
 	// last resort is ./fengsui-data.
@@ -223,6 +222,22 @@ func (s *setup) parse(args []string) error {
 	}
 	s.invitationToken, s.invitationDefaults, err = readInvite(s.env, s.invitationPath)
 	return err
+}
+
+// openTerminal returns the reader of the operator's answers, or nil if nobody is at a terminal.
+func (s *setup) openTerminal() *bufio.Reader {
+	if in, ok := s.env.Stdin.(*os.File); ok && term.IsTerminal(int(in.Fd())) {
+		return bufio.NewReader(in)
+	}
+	if s.invitationPath != "-" || !terminal.IsTerminal(s.env.Stdout) {
+		return nil
+	}
+	// Standard input holds the invitation. The file stays open until the program ends.
+	in, err := os.Open("/dev/tty")
+	if err != nil {
+		return nil
+	}
+	return bufio.NewReader(in)
 }
 
 func (s *setup) localized(zh, en string) string {

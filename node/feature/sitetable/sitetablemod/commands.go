@@ -130,7 +130,8 @@ func printImportedSites(f *command.Flags, sites []sitetable.ImportedSite) error 
 		f.Printf("\nSend each site its own command, and protect it like a key:\n")
 	}
 	for _, s := range invited {
-		_, err := fmt.Fprintf(f.Env.Stdout, "\n# %s %s\nfengsui setup --invite %s\n",
+		// Other users of a machine can see a command's arguments.
+		_, err := fmt.Fprintf(f.Env.Stdout, "\n# %s %s\nfengsui setup --invite - <<END\n%s\nEND\n",
 			s.Site, terminal.Clean(s.Name), s.Invitation)
 		if err != nil {
 			return err

@@ -43,7 +43,8 @@ function countSites({ sites }: Result) {
   const changed = sites.filter((s) => s.changes_settings).length
   return { invited: count('invited'), kept: count('kept'), joined: count('joined'), changed }
 }
-const commandOf = (s: Site) => `fengsui setup --invite ${s.invitation}`
+// Other users of a machine can see a command's arguments.
+const commandOf = (s: Site) => `fengsui setup --invite - <<END\n${s.invitation}\nEND`
 async function copy(s: Site) {
   await navigator.clipboard.writeText(commandOf(s))
   toast(t('site_table.copied', { name: s.name }))
