@@ -62,6 +62,7 @@ var commandLines = map[string]string{
 	"lift-linkage-order":     "response lift {2}",
 	"lift-orders":            "enforce lift {target}",
 	"link-user":              "user add --link",
+	"open-evidence-key":      "compromised decrypt",
 	"pull-update-source":     "updates pull {2}",
 	"push-host-update":       "host push {2}",
 	"put-rule":               "policy issue ruleset",

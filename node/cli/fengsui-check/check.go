@@ -15,6 +15,7 @@ import (
 
 	"fengsui/analyze/document/usertext"
 	"fengsui/node/feature/machinecheck/collect"
+	"fengsui/node/feature/machinecheck/evidencefile/encrypted"
 	"fengsui/node/feature/machinecheck/filecheck"
 )
 
@@ -103,6 +104,9 @@ func (p *program) collectAndCheck(ctx context.Context, stem string) (filecheck.C
 	paths := p.paths
 	if len(paths) == 0 {
 		path := stem + ".evidence.zip"
+		if p.findRecipient() != nil {
+			path = stem + ".evidence" + encrypted.Suffix
+		}
 		if err := p.writeEvidence(ctx, path); err != nil {
 			return filecheck.CheckResult{}, err
 		}
@@ -119,6 +123,14 @@ func (p *program) collectAndCheck(ctx context.Context, stem string) (filecheck.C
 	return filecheck.CheckPaths(ctx, p.check, paths)
 }
 
+// findRecipient returns nil if no site's rules say for whom the evidence is.
+func (p *program) findRecipient() *encrypted.Recipient {
+	if p.check.Rules == nil {
+		return nil
+	}
+	return p.check.Rules.Recipient
+}
+
 func (p *program) writeEvidence(ctx context.Context, path string) error {
 	file, err := createPrivateFile(path)
 	if err != nil {
@@ -126,7 +138,13 @@ func (p *program) writeEvidence(ctx context.Context, path string) error {
 	}
 	buffered := bufio.NewWriterSize(file, 1<<20) // a USB stick is slow with small writes
 	cfg := collect.Config{Version: version, WebRoots: p.webRoots, ScratchDir: filepath.Dir(path), OnStep: p.announceStep}
-	err = collect.Collect(ctx, cfg, buffered)
+	collectTo := func(w io.Writer) error { return collect.Collect(ctx, cfg, w) }
+	if recipient := p.findRecipient(); recipient != nil {
+		// The key stays in memory, for the check that follows.
+		p.check.EvidenceKey, err = recipient.Encrypt(buffered, collectTo)
+	} else {
+		err = collectTo(buffered)
+	}
 	if err := errors.Join(err, buffered.Flush(), file.Close()); err != nil {
 		_ = os.Remove(path) // the first error matters
 		return fmt.Errorf("write the evidence file: %w", err)
@@ -179,6 +197,11 @@ func (p *program) printResult(r *filecheck.CheckResult) {
 		}
 		printLine(p.Sprintf("Evidence file: %s", filepath.FromSlash(machine.File)))
 		printLine("  SM3 " + machine.SM3)
+		if recipient := p.findRecipient(); recipient != nil {
+			printLine(p.Sprintf("  It is encrypted for site %s. The SM3 is that of its content.", recipient.Site))
+		} else {
+			printLine(p.Sprintf("  It is not encrypted, because no site's rules were found. Its logs may hold passwords."))
+		}
 	}
 	printLine(p.Sprintf("Report: %s", p.reportPath))
 }

@@ -3,15 +3,18 @@ package integration
 import (
 	"bytes"
 	"fmt"
+	"io"
 	"net/netip"
 	"os"
 	"path/filepath"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"fengsui/analyze/evidence"
 	"fengsui/node/feature/machinecheck/evidencefile"
+	"fengsui/node/feature/machinecheck/filecheck"
 	"fengsui/node/siem/alertcodec"
 )
 
@@ -29,6 +32,39 @@ func writeWebShellEvidence(t *testing.T, host, address string) string {
 		t.Fatal(err)
 	}
 	return path
+}
+
+func TestOnlyItsSiteReadsAnEncryptedEvidenceFile(t *testing.T) {
+	bubble(t, func(s *sim) {
+		t := s.t
+		city := s.add("440100", "n1", "")
+		county := city.child("440106")
+		county.ready()
+		county.wantOutput("compromised program", "rules --out "+s.dir)
+		rules := sure(filecheck.ReadRules(filepath.Join(s.dir, filecheck.RulesFileName)))
+		content := sure(os.ReadFile(writeWebShellEvidence(t, "web1", "10.1.0.1")))
+		var packed bytes.Buffer
+		sure(rules.Recipient.Encrypt(&packed, func(w io.Writer) error {
+			_, err := w.Write(content)
+			return err
+		}))
+		file := filepath.Join(s.dir, "web1.evidence.enc")
+		sure(0, os.WriteFile(file, packed.Bytes(), 0o600))
+
+		for name, n := range map[string]*simNode{"check": county, "keep": city, "decrypt": city} {
+			result := n.runCommand("compromised "+name, file, "")
+			if result.err == nil || !strings.Contains(result.String(), `encrypted for site "440106"`) {
+				t.Errorf("%s at %s: got %s, want a refusal that names the site", name, n.cfg.Site, result)
+			}
+		}
+		county.backupAndRestore() // which changes the site's keys
+		county.wantOutput("compromised keep", file, "Attached to: web1")
+		county.wantOutput("compromised decrypt", file)
+		if !bytes.Equal(sure(os.ReadFile(filepath.Join(s.dir, "web1.evidence.zip"))), content) {
+			t.Error("the decrypted file differs from the collected one")
+		}
+		county.awaitOutput("audit list", "", "open-evidence-key")
+	})
 }
 
 func TestKeptCheckListsItsSuspectHost(t *testing.T) {

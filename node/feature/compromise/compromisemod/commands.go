@@ -20,7 +20,7 @@ func commands() []command.Command {
 	own := command.WithOrder(225, listCommand(), showCommand(), actCommand(), retractCommand(), summaryCommand(),
 		campaignsCommand(), blockCampaignCommand(), escalateCampaignCommand(),
 		attackersCommand(), accountsCommand(), checkCommand(), checkChildCommand(), keepCommand(), checksCommand(),
-		attachCommand(), discardCommand(), programCommand())
+		attachCommand(), discardCommand(), programCommand(), decryptCommand())
 	return slices.Concat(own, command.WithOrder(251, closeIncidentCommand()), command.WithOrder(101, rangesCommand()))
 }
 

@@ -19,6 +19,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/machinecheck/collect/winautostart"
+	"fengsui/node/feature/machinecheck/evidencefile/encrypted"
 	"fengsui/node/feature/machinecheck/filecheck"
 	"fengsui/node/feature/threatintel"
 	"fengsui/node/module/command"
@@ -55,6 +56,10 @@ func (m *Module) programRoutes(r *api.Router) {
 	api.Handle(r, tag, CheckPrograms, func(context.Context, *api.NoInput) (CheckProgramList, error) {
 		isMissing := func(target string) bool { return findProgram(target) == "" }
 		return CheckProgramList{Targets: slices.DeleteFunc(slices.Clone(programTargets), isMissing)}, nil
+	})
+	api.Handle(r, tag, OpenEvidenceKey, func(_ context.Context, in *api.Body[EvidenceKeyRequest]) (EvidenceKey, error) {
+		key, err := m.openEvidenceKey(in.Body.Head)
+		return EvidenceKey{Key: key}, err
 	})
 	download := api.Operation{
 		Path:    routeCheckPrograms + "/{target}",
@@ -95,6 +100,10 @@ func (m *Module) packProgram(ctx context.Context, target string) (name string, c
 			"this node has no fengsui-check for %s", target)
 	}
 	rules, err := m.collectRules(ctx)
+	if err != nil {
+		return "", nil, err
+	}
+	rules.Recipient, err = encrypted.NewRecipient(rules.Site, m.Cred.Sealer)
 	if err != nil {
 		return "", nil, err
 	}

@@ -1,6 +1,7 @@
 package compromisemod
 
 import (
+	"bufio"
 	"bytes"
 	"context"
 	"encoding/hex"
@@ -14,6 +15,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/auth/user"
 	"fengsui/node/feature/machinecheck/checkstore"
+	"fengsui/node/feature/machinecheck/evidencefile/encrypted"
 	"fengsui/node/feature/machinecheck/filecheck"
 	"fengsui/node/module/command"
 	"fengsui/node/siem/sensor"
@@ -183,8 +185,16 @@ func (m *Module) checkFile(ctx context.Context, o CheckOptions, content io.Reade
 	}
 	cfg.Rules = rules
 	cfg.Progress = func(percent, _ int64) { m.running.percent.Store(percent) }
+	buffered := bufio.NewReaderSize(content, encrypted.MaxHeaderBytes)
+	head, _ := buffered.Peek(encrypted.MaxHeaderBytes) // a short upload is reported when it is received
+	if encrypted.HasMagic(head) {
+		cfg.EvidenceKey, err = m.openEvidenceKey(head)
+		if err != nil {
+			return CheckAnswer{}, err
+		}
+	}
 	digest := gmcrypto.NewSM3()
-	upload := filecheck.Upload{Name: o.Name, Modified: o.Modified, Size: size, Content: io.TeeReader(content, digest)}
+	upload := filecheck.Upload{Name: o.Name, Modified: o.Modified, Size: size, Content: io.TeeReader(buffered, digest)}
 	result, err := filecheck.CheckInSandbox(ctx, cfg, m.spool(), upload)
 	if err != nil {
 		return CheckAnswer{}, checkProblem(err)

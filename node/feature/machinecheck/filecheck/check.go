@@ -65,6 +65,8 @@ type Config struct {
 	Year  int
 	Zone  string
 	Rules *SiteRules // applied besides the built-in detection; may be nil
+	// EvidenceKey opens one encrypted evidence file.
+	EvidenceKey []byte
 	// ShowsSecrets keeps passwords in the excerpts. People pass a result on, so they are hidden by default.
 	ShowsSecrets bool
 	// ScratchDir takes a temporary file. The default is the system's folder for those.

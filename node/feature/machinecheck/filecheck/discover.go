@@ -192,6 +192,10 @@ func (d *discovery) addInput(in *input, nesting int) {
 	if in == nil {
 		return
 	}
+	if err := in.unlock(d.ctx, d.checker.cfg.EvidenceKey); err != nil {
+		d.checker.addUnreadFile(in.name, err)
+		return
+	}
 	// The reading of an input reports that it cannot be opened.
 	if content, closeInput, err := in.open(d.ctx, func(int) {}); err == nil {
 		defer closeInput()

@@ -9,6 +9,8 @@ import (
 	"time"
 
 	"fengsui/capture/logs/logfile"
+
+	"fengsui/node/feature/machinecheck/evidencefile/encrypted"
 )
 
 // input is a file that the user has given, or that lies in a folder that they have given.
@@ -22,6 +24,30 @@ type input struct {
 	copyName   string // the folder of the copied machine to which it belongs, if any
 	isOptional bool   // it lies in a copy, and only its name or its place suggests that it is a log
 	lacksZone  bool   // it is the evidence of a copy whose time zone is not known
+
+	// These are set for an encrypted evidence file. size is then that of its content.
+	evidenceKey   []byte
+	encryptedSize int64
+}
+
+// unlock makes open decrypt the input, if that is an encrypted evidence file.
+func (in *input) unlock(ctx context.Context, key []byte) error {
+	file, closeInput, err := in.open(ctx, func(int) {})
+	if err != nil {
+		return err
+	}
+	defer closeInput()
+	if !encrypted.HasMagic(encrypted.ReadHead(file)) {
+		return nil
+	}
+	content, err := encrypted.Open(file, in.size, key)
+	if err != nil {
+		return err
+	}
+	in.evidenceKey = key
+	in.encryptedSize = in.size
+	in.size = content.Size()
+	return nil
 }
 
 // open returns the content, and the function that closes it. onRead is told of the bytes that are read.
@@ -35,6 +61,14 @@ func (in *input) open(ctx context.Context, onRead func(n int)) (*io.SectionReade
 		}
 		content = file
 		closeInput = func() { _ = file.Close() } // nothing was written
+	}
+	if in.evidenceKey != nil {
+		decrypted, err := encrypted.Open(content, in.encryptedSize, in.evidenceKey)
+		if err != nil {
+			closeInput()
+			return nil, nil, err
+		}
+		content = decrypted
 	}
 	return io.NewSectionReader(progressReader{ctx, content, onRead}, 0, in.size), closeInput, nil
 }

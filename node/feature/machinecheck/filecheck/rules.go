@@ -16,6 +16,7 @@ import (
 	"fengsui/analyze/override"
 	"fengsui/analyze/sigma"
 	"fengsui/analyze/sigma/rule"
+	"fengsui/node/feature/machinecheck/evidencefile/encrypted"
 )
 
 // RulesFileName is the name under which a site hands out its rules, and under which fengsui-check finds them.
@@ -43,6 +44,8 @@ type SiteRules struct {
 	Sigma      []SigmaFile         `json:"sigma,omitempty"`
 	Values     map[string][]string `json:"values,omitempty"`    // of the placeholders in Sigma rules
 	Overrides  []string            `json:"overrides,omitempty"` // as override.ParseLine reads them
+	// Recipient is for whom fengsui-check encrypts its evidence file. Release 0.7.0 gives none.
+	Recipient *encrypted.Recipient `json:"recipient,omitempty"`
 }
 
 // SiteIndicator is an indicator of compromise, with its value normalized.

@@ -28,7 +28,7 @@ function collectEvidence(stick) {
   // In namespaces of its own, it sees none of this machine's processes, connections and logs.
   const script = 'mount -t tmpfs tmpfs /var/log && exec ./fengsui-check --web-root website'
   const run = spawnSync('unshare', ['-rmnpf', '--mount-proc', 'sh', '-c', script], { cwd: stick, encoding: 'utf8' })
-  const name = readdirSync(stick).find((name) => name.endsWith('.evidence.zip'))
+  const name = readdirSync(stick).find((name) => name.endsWith('.evidence.enc'))
   assert.ok(name, run.stderr)
   return join(stick, name)
 }
@@ -182,9 +182,9 @@ export default async function ({ step, person, open, check, call, until, settled
 
     await page.click(`.attachments a[href$="${host.id}"]`)
     await page.waitForSelector('.story-steps')
-    await sees(page, '.kept-checks', '.evidence.zip')
+    await sees(page, '.kept-checks', '.evidence.enc')
     await open(page, `/incidents/${number}`, '.kept-checks')
-    await sees(page, '.kept-checks', '.evidence.zip')
+    await sees(page, '.kept-checks', '.evidence.enc')
     await sees(page, '.files', '日志排查报告')
   })
 

@@ -133,6 +133,7 @@ export default {
     'give-linkage-order': ['通过主机代理隔离', 'isolate through an agent'],
     'triage-order': ['封禁或抑制', 'block or suppress'],
     'alert-evidence': ['取回告警证据', 'fetch evidence'],
+    'open-evidence-key': ['解密证据文件', 'decrypt an evidence file'],
     'export-alert-groups': ['导出告警', 'export alerts'],
     'release-policy': ['恢复更新策略', 'resume policy updates'],
     'release-host': ['解除主机隔离', "end a host's isolation"],
