@@ -54,10 +54,10 @@ func TestBackupsAndExportsOpenInBothDirections(t *testing.T) {
 	for _, programs := range [][2]string{{earlier, current}, {current, earlier}} {
 		n := buildSite(t, programs[0])
 		restored := n.node(programs[1], "restored")
-		restored.run("ledger", "verify", "ledger.export")
 		args := restored.initArgs("--from", "backup", "--key", "recovery.txt", "--site", "440100", "--node", "n2")
 		args[1] = "restore"
 		restored.run(args...)
+		restored.run("ledger", "verify", "ledger.export")
 		restored.start().holds(1)
 		stop(restored)
 	}

@@ -8,6 +8,7 @@ type PlacedAlert struct {
 	Alert
 	Committed time.Time `json:"committed" doc:"origin's clock when its ledger took it"`
 	Delivered bool      `json:"delivered" doc:"the parent of this site is known to hold it"`
+	Written   bool      `json:"written,omitempty" doc:"to a one-way link, which confirms nothing"`
 }
 
 // AlertEvidence is the evidence stored by the node that raised an alert.

@@ -13,6 +13,7 @@ type Balance struct {
 	Shed     uint64 `json:"shed"`     // dropped because of the quota
 	// acknowledged by the parent; equals Produced at the top site, which has no parent
 	Delivered uint64 `json:"delivered"`
+	Written   uint64 `json:"written,omitempty" doc:"to a one-way link, which confirms nothing; counts in place of delivered"`
 	Pending   uint64 `json:"pending"`
 	// Signed is the sequence number up to which the origin has signed the stream, or 0 if no signature has arrived yet.
 	Signed uint64 `json:"signed"`
@@ -58,6 +59,7 @@ type Export struct {
 type Balances struct {
 	Site    string    `json:"site"`
 	Root    bool      `json:"root"` // this site has no parent
+	OneWay  bool      `json:"one_way,omitempty" doc:"the link to the parent confirms nothing"`
 	Streams []Balance `json:"lanes"`
 
 	// Alerts adds up the streams of two classes: "alarm" holds the high and critical alerts, and "alert" the others.
@@ -68,6 +70,7 @@ type Balances struct {
 type AlertTotal struct {
 	Produced  uint64 `json:"produced"`
 	Delivered uint64 `json:"delivered"`
+	Written   uint64 `json:"written,omitempty"`
 	Shed      uint64 `json:"shed"`
 	Pending   uint64 `json:"pending"`
 }
@@ -77,6 +80,7 @@ func (t *AlertTotal) Add(stream Balance) {
 	if stream.Class == "alert" || stream.Class == "alarm" {
 		t.Produced += stream.Produced
 		t.Delivered += stream.Delivered
+		t.Written += stream.Written
 		t.Shed += stream.Shed
 		t.Pending += stream.Pending
 	}

@@ -291,6 +291,24 @@ func TestFoldersOfAOneWayCountyReachTheProvince(t *testing.T) {
 	})
 }
 
+func TestAOneWayLinkCallsNothingDelivered(t *testing.T) {
+	bubble(t, func(s *sim) {
+		city := s.add("440000", "n1", "").childWithFolders("440100")
+		token := city.invite(api.InviteRequest{Purpose: "site", Site: "440106", Approve: true})
+		l := city.childByFiles("440106", true, token)
+		defer l.stop()
+		l.setGateway(true, nil)
+		l.county.detect(3)
+		s.pass(2 * 360 * filesEvery) // until the last repetition
+		l.county.awaitOutput("ledger reconcile", "", "3 produced, 3 written, 0 shed, 0 pending")
+		for _, stream := range sure(l.county.node.records.Balance(s.t.Context())).Streams {
+			if stream.Delivered > 0 {
+				s.t.Errorf("got %+v, want nothing delivered", stream)
+			}
+		}
+	})
+}
+
 func TestFoldersCarryPoliciesAndKeysForASiteOfThreeNodes(t *testing.T) {
 	bubble(t, func(s *sim) {
 		t := s.t

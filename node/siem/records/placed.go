@@ -88,9 +88,11 @@ func (r *Reader) placedAlert(e *journal.Entry, seq uint64, rec *journal.Record) 
 	if a == nil {
 		return nil
 	}
+	hasLeft := r.isDelivered(e)
 	return &api.PlacedAlert{
 		Alert:     apiAlert(a, e, seq),
 		Committed: e.IngestTime().UTC(),
-		Delivered: r.isDelivered(e),
+		Delivered: hasLeft && !r.cfg.IsLinkOneWay,
+		Written:   hasLeft && r.cfg.IsLinkOneWay,
 	}
 }

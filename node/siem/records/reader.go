@@ -31,6 +31,8 @@ type Config struct {
 	Trust   journal.Verifier // exports omit signatures made under another root certificate; nil: omit none
 	Archive Archive          // holds the records that have moved out of the Raft state
 	Logger  *slog.Logger
+	// IsLinkOneWay means that the records which have left for the parent were only written.
+	IsLinkOneWay bool
 }
 
 // Archive reads the records that have moved out of the Raft state. archiver.Manager implements it.

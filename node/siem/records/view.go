@@ -181,6 +181,7 @@ func (r *Reader) streams() (list []streamInfo, err error) {
 // and those that the parent has.
 func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 	out := api.Balances{Site: r.cfg.Site.String(), Root: isTopSite, Streams: []api.Balance{}}
+	out.OneWay = r.cfg.IsLinkOneWay && !isTopSite
 	streams, err := r.streams()
 	for _, stream := range streams {
 		balance := api.Balance{
@@ -202,6 +203,10 @@ func (r *Reader) Balance(isTopSite bool) (api.Balances, error) {
 		if isTopSite { // the top site has no parent to deliver to
 			balance.Delivered = stream.Produced() - stream.Shed
 			balance.Pending = 0
+		}
+		if out.OneWay {
+			balance.Written = balance.Delivered
+			balance.Delivered = 0
 		}
 		for _, s := range stream.signed {
 			// A head covers all records up to its sequence number, so the highest one is the number of signed records.

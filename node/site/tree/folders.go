@@ -57,7 +57,8 @@ type siteKeyDocument struct {
 // SendsFiles reports whether this site reaches its parent by files, and not over the network.
 func (t *Tree) SendsFiles() bool { return t.Config.Folders.ToParent != "" }
 
-func (t *Tree) isLinkOneWay() bool { return t.SendsFiles() && t.Config.Folders.FromParent == "" }
+// IsLinkOneWay reports whether this site sends files to its parent, and gets none back.
+func (t *Tree) IsLinkOneWay() bool { return t.SendsFiles() && t.Config.Folders.FromParent == "" }
 
 func (t *Tree) usesFolders() bool { return t.SendsFiles() || t.Config.Folders.FromChildren != "" }
 

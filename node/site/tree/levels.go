@@ -36,7 +36,7 @@ func (t *Tree) listLevelsAbove() []*wire.SiteLevel {
 	}
 	// A link that has become one-way leaves the stored levels as they were.
 	stored := t.Enrolment().GetLevels()
-	if t.isLinkOneWay() || indexOfSite(stored, identity.Site(parent.Site)) != 0 {
+	if t.IsLinkOneWay() || indexOfSite(stored, identity.Site(parent.Site)) != 0 {
 		return []*wire.SiteLevel{{Site: parent.Site}}
 	}
 	return stored

@@ -110,7 +110,7 @@ func (t *Tree) CheckUpgrade(noted ability.Level) error {
 		return err
 	}
 	// A follower hears nothing from the parent, so it goes by the levels that the previous release has stored.
-	isStored := previous.Can(ability.DeliverRecords) && !t.isLinkOneWay()
+	isStored := previous.Can(ability.DeliverRecords) && !t.IsLinkOneWay()
 	if parent := t.Enrolment(); isStored && parent != nil && len(parent.GetLevels()) == 0 {
 		return fmt.Errorf("%s has not shown that it runs release %s or later: upgrade it, or restore the link to it",
 			t.Parent().GetSite(), ability.MinimumRelease)

@@ -14,6 +14,15 @@ export interface RecordCounts {
 type ClassCounts = RecordCounts & { class: string }
 export const countNames = ['produced', 'delivered', 'shed', 'pending'] as const
 
+/** Returns the key of a count's label. On a one-way link, nothing is known to be delivered. */
+export const labelOfCount = (name: string, isOneWay?: boolean) => (isOneWay && name === 'delivered' ? 'written' : name)
+
+/** Counts the records that a stream has written as delivered. Label the result with `labelOfCount`. */
+export const withWritten = (stream: Schemas['Balance']) => ({
+  ...stream,
+  delivered: stream.delivered + (stream.written ?? 0),
+})
+
 export function totalCounts(counts: RecordCounts[]): RecordCounts {
   const sum = { produced: 0, delivered: 0, shed: 0, pending: 0 }
   for (const a of counts) for (const name of countNames) sum[name] += a[name]

@@ -1,6 +1,6 @@
 import { computed, shallowReactive } from 'vue'
 import { client, Problem, backgroundHeaders, unwrap, type Schemas } from './api/client'
-import { countsFromOrigin, byClass, totalCounts } from './reconciliation'
+import { countsFromOrigin, byClass, totalCounts, withWritten } from './reconciliation'
 import { recordResponse } from './live'
 import { i18n } from './words'
 
@@ -100,8 +100,11 @@ const countsOf = (sites: TreeSite[]) => sites.flatMap((s) => countsBySite.value.
  */
 export function reconciliationOf(site: TreeSite) {
   const deliversToParent = site.link === 'self' && site.parent
-  return byClass(deliversToParent ? tree.streams : countsOf(allSites(site)))
+  return byClass(deliversToParent ? tree.streams.map(withWritten) : countsOf(allSites(site)))
 }
+
+/** Reports whether the counts of `reconciliationOf` are those of records that went into a one-way link. */
+export const countsWritten = (site: TreeSite) => site.link === 'self' && tree.streams.some((stream) => stream.written)
 
 /** A link with at least this many pending records is behind. A link that is merely busy has fewer. */
 const backlogThreshold = 1000

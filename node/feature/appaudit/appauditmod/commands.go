@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -16,13 +17,13 @@ import (
 	"fengsui/analyze/document/uservalue"
 	"fengsui/cascade/proof/bag"
 	"fengsui/federation/durable"
-	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/feature/appaudit"
 	"fengsui/node/feature/appaudit/trial"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/module/treeroot"
 	"fengsui/node/siem/behavior"
 	"fengsui/node/soc/cases/activeplan"
 )
@@ -280,25 +281,26 @@ func saveEvidence(
 	if err := durable.WriteFile(file, archive.Bytes(), 0o600); err != nil {
 		return err
 	}
-	return verifyEvidence(e, f, file, archive.Bytes(), nil)
+	// The package has come from the node on an authenticated connection.
+	report, err := bag.Verify(archive.Bytes(), nil)
+	if err != nil {
+		return fmt.Errorf("%s failed verification: %w", terminal.Clean(file), err)
+	}
+	return printEvidence(e, f, report)
 }
 
 func businessVerifyCommand() command.Command {
 	return command.Command{
 		Name:    "business verify",
-		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Args:    "FILE [--root FINGERPRINT | --data DIR] [--json]",
 		Summary: "check an evidence package, without a node and without a network",
-		Help: `Checks each file against its digest, the digests against the site's signature, and its certificates against the root of trust. Anyone can create a
-root, so pass --root the fingerprint that the top site printed when it was created, or compare that with the one shown.
+		Help: `Checks each file against its digest, the digests against the site's signature, and its certificates against the root of trust.
+` + treeroot.Help + `
 
     fengsui business verify case-7.zip`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			var root *gmcrypto.Fingerprint
-			f.Func("root", "", func(s string) error {
-				root = new(gmcrypto.Fingerprint)
-				return root.UnmarshalText([]byte(s))
-			})
+			root := treeroot.DeclareFlags(f)
 			if err := f.ParseArgs(args, 1, 1, "a file to check"); err != nil {
 				return err
 			}
@@ -307,18 +309,16 @@ root, so pass --root the fingerprint that the top site printed when it was creat
 			if err != nil {
 				return err
 			}
-			return verifyEvidence(e, f, f.Args[0], archive, root)
+			report, err := bag.Verify(archive, root.Given)
+			if err != nil {
+				return fmt.Errorf("%s failed verification: %w", terminal.Clean(f.Args[0]), err)
+			}
+			return errors.Join(printEvidence(e, f, report), root.Check(report.Root))
 		},
 	}
 }
 
-// verifyEvidence verifies an evidence package and prints the result. root is the fingerprint of the trusted root
-// certificate. If it is nil, the root in the package is used, and the user is told to compare it.
-func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte, root *gmcrypto.Fingerprint) error {
-	report, err := bag.Verify(archive, root)
-	if err != nil {
-		return fmt.Errorf("%s failed verification: %w", terminal.Clean(file), err)
-	}
+func printEvidence(e command.Env, f *command.Flags, report *bag.Report) error {
 	if *f.JSON {
 		return command.PrintJSON(e.Stdout, struct {
 			*bag.Report
@@ -326,12 +326,8 @@ func verifyEvidence(e command.Env, f *command.Flags, file string, archive []byte
 		}{report, crosscheck.Libraries})
 	}
 	e.Printf("signatures checked with two implementations: %s\n", crosscheck.Libraries)
-	rootOrigin := f.T("as given")
-	if root == nil {
-		rootOrigin = f.T("the package's own: compare it with the topmost site's")
-	}
 	return command.PrintPairs(e.Stdout, "intact", strings.Join(slices.Sorted(maps.Keys(report.Files)), ", "),
 		"sealed", f.Sprintf("%s at %s", command.FormatTime(report.At), report.Site),
 		"by", terminal.Clean(report.By), "why", terminal.Clean(report.Why), "digest", report.Digest,
-		"root", fmt.Sprintf("%s (%s)", report.Root, rootOrigin))
+		"root", report.Root)
 }

@@ -11,12 +11,12 @@ import (
 
 	"fengsui/analyze/document/uservalue"
 	"fengsui/cascade/proof"
-	"fengsui/gmcrypto"
 	"fengsui/gmcrypto/crosscheck"
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/infra/terminal"
 	"fengsui/node/module/command"
+	"fengsui/node/module/treeroot"
 )
 
 // ledgerBalanceCommand returns the command that accounts for the records of each stream in the ledger, the site's
@@ -57,8 +57,16 @@ standard error, and is "alerts" with --json.
 			}
 			total := b.Alerts
 			// The class alarm holds the alerts of the two highest levels, and the class alert holds the others.
-			e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
-				total.Produced, total.Delivered, total.Shed, total.Pending)
+			sentHeading := "delivered>"
+			if b.OneWay {
+				sentHeading = "written>"
+				e.Notef("total of alerts (classes alert and alarm): %d produced, %d written, %d shed, %d pending\n",
+					total.Produced, total.Written, total.Shed, total.Pending)
+				e.Notef("a one-way link confirms nothing: run fengsui folder status at the parent\n")
+			} else {
+				e.Notef("total of alerts (classes alert and alarm): %d produced, %d delivered, %d shed, %d pending\n",
+					total.Produced, total.Delivered, total.Shed, total.Pending)
+			}
 			for _, stream := range b.Streams {
 				// The records of a stream form a hash chain, and the "head" in the message is the chain's hash at a
 				// record. A stream is halted if its origin has signed another hash than the one stored here. Disputed
@@ -71,11 +79,11 @@ standard error, and is "alerts" with --json.
 			// The column "life" is the epoch. "signed" is the last record that the origin has signed. "strands" counts
 			// the unbroken parts of the stream that this site holds. A trailing ">" aligns a column to the right.
 			return command.PrintAll(f, b.Streams, []string{
-				"origin", "class", "life", "signed>", "produced>", "delivered>", "shed>", "pending>", "strands>",
+				"origin", "class", "life", "signed>", "produced>", sentHeading, "shed>", "pending>", "strands>",
 			}, func(stream api.Balance) []any {
 				return []any{
 					stream.Origin, command.Word(stream.Class), formatEpoch(e, stream.Epoch), stream.Signed,
-					stream.Produced, stream.Delivered, stream.Shed, stream.Pending, stream.Branches,
+					stream.Produced, stream.Delivered + stream.Written, stream.Shed, stream.Pending, stream.Branches,
 				}
 			})
 		},
@@ -210,11 +218,11 @@ audit log records who exported what, and why.
 func ledgerVerifyCommand() command.Command {
 	return command.Command{
 		Name:    "ledger verify",
-		Args:    "FILE [--root FINGERPRINT] [--strict] [--json]",
+		Args:    "FILE [--root FINGERPRINT | --data DIR] [--strict] [--json]",
 		Summary: "check an export, without a node and without a network",
 		Help: `Checks every record against its hash, every hash against the chain of its stream, the chain against the signatures of its origin and the sites above,
-and their certificates against the root of trust. The first record that fails is named. Compare the root's fingerprint with the one that the top site
-printed when it was created, or give it with --root.
+and their certificates against the root of trust. The first record that fails is named.
+` + treeroot.Help + `
 A record is proved if an unbroken run of batches leads from it to a signature of its origin, or of the site that wrote
 the file. The proved and the unproved ranges are listed, and the exit code is 1 if a record is not proved.
 With --strict, every record needs its origin's signature, and the file needs a signature over all of it, which releases
@@ -223,24 +231,19 @@ up to 0.4.0 do not write.
     fengsui ledger verify january.fsx`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			root := f.String("root", "", "fingerprint of the root of trust")
+			root := treeroot.DeclareFlags(f)
 			strict := f.Bool("strict", false, "also fail if the file is not signed as a whole, or a record not by its origin")
 			if err := f.ParseArgs(args, 1, 1, "a file to check"); err != nil {
 				return err
-			}
-			var pinned *gmcrypto.Fingerprint
-			if *root != "" {
-				p, err := gmcrypto.ParseFingerprint(*root)
-				if err != nil {
-					return command.Usagef("--root: %v", err)
-				}
-				pinned = &p
 			}
 			in, err := os.Open(f.Args[0])
 			if err != nil {
 				return err
 			}
-			report, err := proof.Verify(in, pinned)
+			report, err := proof.Verify(in, root.Given)
+			if err == nil {
+				err = root.Check(report.Root)
+			}
 			if err == nil && *strict {
 				err = checkStrictly(report)
 			}

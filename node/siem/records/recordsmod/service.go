@@ -25,6 +25,8 @@ func (m *Module) openReaders() (err error) {
 		// Present returns a trust store that accepts only the current root certificates, not former ones.
 		Trust:  m.Cred.Trust.Present(),
 		Logger: m.Log,
+
+		IsLinkOneWay: m.tree.IsLinkOneWay(),
 	})
 	return err
 }

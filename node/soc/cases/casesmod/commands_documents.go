@@ -18,6 +18,7 @@ import (
 	"fengsui/node/api"
 	"fengsui/node/infra/beijing"
 	"fengsui/node/module/command"
+	"fengsui/node/module/treeroot"
 	"fengsui/node/soc/cases"
 	"fengsui/node/soc/cases/casefile"
 )
@@ -201,16 +202,15 @@ func planExportCommand() command.Command {
 func planEvaluateCommand() command.Command {
 	return command.Command{
 		Name:    "plan evaluate",
-		Args:    "FILE [--root FINGERPRINT] [--json]",
+		Args:    "FILE [--root FINGERPRINT | --data DIR] [--json]",
 		Summary: "check an exported case against its time limits, without a node",
 		Help: `Checks the site's signature, then replays the case with the plan and calendar in the file, as at the moment of the export. Times are Beijing time.
---root is the fingerprint of the tree's root; without it, compare the one that is printed.
+` + treeroot.Help + `
 
     fengsui plan evaluate case.json`,
 		Run: func(_ context.Context, e command.Env, args []string) error {
 			f := command.NewFlags(e)
-			var wantRoot gmcrypto.Fingerprint
-			f.TextVar(&wantRoot, "root", wantRoot, "")
+			wantRoot := treeroot.DeclareFlags(f)
 			if err := f.ParseArgs(args, 1, 1, "the export of a case"); err != nil {
 				return err
 			}
@@ -219,16 +219,13 @@ func planEvaluateCommand() command.Command {
 				return err
 			}
 			export, root, err := casefile.Open(file)
-			// root is the fingerprint of the root certificate under which the file was signed. It must match --root.
-			// Without --root, any root is accepted.
-			rootGiven := wantRoot != gmcrypto.Fingerprint{}
-			if err == nil && rootGiven && wantRoot != root {
+			if err == nil && wantRoot.Given != nil && *wantRoot.Given != root {
 				err = fmt.Errorf("it is signed in another tree, whose root is %s", root)
 			}
 			if err != nil {
 				return fmt.Errorf("%s: %w", f.Args[0], err)
 			}
-			return printEvaluation(f, export, root)
+			return errors.Join(printEvaluation(f, export, root), wantRoot.Check(root))
 		},
 	}
 }

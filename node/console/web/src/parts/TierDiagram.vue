@@ -7,7 +7,16 @@ import PlaceMarker from './PlaceMarker.vue'
 import LinkLine from './LinkLine.vue'
 import { totalCounts } from '../reconciliation'
 import type { Place } from '../alert-stats'
-import { reconciliationOf, disconnectedSince, nameOf, siteOf, stateOf, isUnreachable, type TreeSite } from '../tree'
+import {
+  countsWritten,
+  reconciliationOf,
+  disconnectedSince,
+  nameOf,
+  siteOf,
+  stateOf,
+  isUnreachable,
+  type TreeSite,
+} from '../tree'
 import { formatTime, formatCount } from '../words/format'
 
 /**
@@ -33,7 +42,7 @@ const leader = computed(() => site.nodes.find((n) => n.leader)?.name)
 const maxLoad = computed(() => Math.max(1, ...places.map((p) => p.load)))
 const deliveryNote = computed(() => {
   if (offlineSince.value) return t('tier_diagram.unknown_since', { at: formatTime(offlineSince.value) })
-  return reconciliation.value.pending ? '' : t('tier_diagram.none_pending')
+  return reconciliation.value.pending || countsWritten(site) ? '' : t('tier_diagram.none_pending')
 })
 
 /**
@@ -56,7 +65,11 @@ function curve(i: number): string {
           :class="{ far: offlineSince && site.link === 'self' }"
         />
         <p>
-          {{ t('tier_diagram.delivered', { n: formatCount(reconciliation.delivered) }) }}
+          {{
+            t(countsWritten(site) ? 'tier_diagram.written' : 'tier_diagram.delivered', {
+              n: formatCount(reconciliation.delivered),
+            })
+          }}
           <span class="note">
             {{ deliveryNote }}
           </span>

@@ -44,7 +44,8 @@ const steps = computed(() => {
   const upToThisSite = [detectionStep(), ...sitesFromOrigin(alert.origin).map(storageStep)]
   if (!parent) return upToThisSite
   const state = alert.delivered ? 'delivered' : 'pending'
-  return [...upToThisSite, { at: '', text: t(`alerts.delivery.${state}`), note: nameOf(parent), state }]
+  const text = t(`alerts.delivery.${alert.written ? 'written' : state}`)
+  return [...upToThisSite, { at: '', text, note: nameOf(parent), state }]
 })
 </script>
 

@@ -1,12 +1,12 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { countNames, totalCounts } from '../../reconciliation'
+import { countNames, labelOfCount, totalCounts } from '../../reconciliation'
 import { alertsLink } from '../../alert-stats'
 import ReconciliationTotals from '../../parts/ReconciliationTotals.vue'
 import DataTable from '../../parts/DataTable.vue'
 import OptionalLink from '../../parts/OptionalLink.vue'
-import { reconciliationOf, nameOf, offlineSitesBelow, isUnreachable, type TreeSite } from '../../tree'
+import { countsWritten, reconciliationOf, nameOf, offlineSitesBelow, isUnreachable, type TreeSite } from '../../tree'
 import { translateValue } from '../../words/node'
 import { formatCount } from '../../words/format'
 
@@ -31,7 +31,10 @@ const alertsLinkOf = (name: string) =>
   severitiesByClass[name] && alertsLink({ scope: site.site, severity: severitiesByClass[name], span: '30d' })
 const columns = computed(() => [
   { label: t('reconciliation.send_order'), span: 2 },
-  ...countNames.map((name) => ({ label: t(`reconciliation.${name}`), number: true })),
+  ...countNames.map((name) => ({
+    label: t(`reconciliation.${labelOfCount(name, countsWritten(site))}`),
+    number: true,
+  })),
 ])
 const deliveryStates = countNames.slice(1) // all but 'produced'
 function countClass(name: string, count: number) {
@@ -44,7 +47,7 @@ function countClass(name: string, count: number) {
   <section class="books">
     <div class="sums">
       <div class="spread">
-        <ReconciliationTotals class="equation" :totals="sums" />
+        <ReconciliationTotals class="equation" :totals="sums" :is-one-way="countsWritten(site)" />
         <span class="note">{{ note }}</span>
       </div>
       <p class="shares whole">

@@ -235,6 +235,7 @@ export default {
       relayed: ['原样转发', 'forwarded unchanged'],
       here: ['当前站点', 'current site'],
       delivered: ['已上报', 'Delivered to parent'],
+      written: ['已写出，未确认', 'Written, not confirmed'],
       pending: ['待上报', 'Pending delivery'],
       record_expired: [
         '记录库已不再保存这条记录，只剩事件库里的摘要。',
