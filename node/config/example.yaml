@@ -446,7 +446,7 @@ backup:
   every: 24h
   # dir: /var/backups/fengsui
   parent: true
-  # Disk on this node for the backups of each child.
+  # Disk on this node for the backups of each child. Without this key: an equal share of half the volume, at least 10GiB.
   quota: 10GiB
   # Events that are copied after each of these backups: all (logs, traffic events, kept packets and files), logs or none.
   events: all

@@ -269,6 +269,11 @@ func (s store) certificates(name string) ([]*identity.Certificate, error) {
 	return certs, nil
 }
 
+// ReadRoots returns the present and earlier roots of the tree to which a data directory belongs. It needs no key.
+func ReadRoots(dir string) ([]*identity.Certificate, error) {
+	return store{dir}.certificates(trustFile)
+}
+
 // HasIdentity reports whether a data directory has a root of trust or a node certificate. Until then, nothing in it is
 // bound to a site or a node.
 func HasIdentity(dir string) bool {

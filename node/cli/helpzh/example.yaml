@@ -441,7 +441,7 @@ backup:
   every: 24h
   # dir: /var/backups/fengsui
   parent: true
-  # 本节点为每个下级的备份提供的磁盘空间。
+  # 本节点为每个下级的备份提供的磁盘空间。不设此项时均分卷容量的一半，至少 10GiB。
   quota: 10GiB
   # 每次定时备份之后复制哪些事件：all（日志、流量事件、留存的报文和文件）、logs 或 none。
   events: all

@@ -615,6 +615,9 @@
   - what: {en: "of those, decisions on hosts", zh: 其中的主机处置决定}
     default: {size: 64 MiB, source: node/soc/decisionlog.maxShareBytes}
     when_reached: {en: "Further ones are refused, except undoing and reopening.", zh: 拒绝新增，撤销和重新打开除外。}
+  - what: {en: alert groups whose states outlast a full history of triage, zh: 研判历史用满后仍保留状态的告警组}
+    default: {count: 1000000, source: node/soc/decisionlog.maxOverflowCases}
+    when_reached: {en: "The oldest quarter is dropped, and appears open.", zh: 淘汰最早的四分之一，这些告警组显示为待处理。}
   - what: {en: files and drafts of a site in the ledger, zh: 一个站点在记录库中的文件和草稿}
     default: {en: 1 GiB, zh: 1 GiB}
     when_reached: {en: Further ones are refused until cases are archived., zh: 拒绝新增，直至有事项归档。}

@@ -24,7 +24,7 @@ export default async function ({ step, person, open, check, shot, examine }) {
     await shot(page, 'joining-commands')
     await check(page, 'the commands of a table of sites')
     const [download] = await Promise.all([page.waitForEvent('download'), button('下载全部命令').click()])
-    const commands = readFileSync(await download.path(), 'utf8').match(/fengsui setup --invite fs1\.[\w+-]+/g)
+    const commands = readFileSync(await download.path(), 'utf8').match(/fengsui setup --invite - <<END\sfs1\.[\w+-]+\sEND/g)
     assert.equal(new Set(commands).size, 3)
     await button('关闭').click()
 

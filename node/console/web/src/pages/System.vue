@@ -13,6 +13,7 @@ import Tabs from '../parts/Tabs.vue'
 import ContentSection from '../parts/ContentSection.vue'
 import ErrorMessage from '../parts/ErrorMessage.vue'
 import ComplianceIcon from '../parts/ComplianceIcon.vue'
+import { labelOfCount, withWritten } from '../reconciliation'
 import { nameOf } from '../tree'
 import { translateServerText, translateValue } from '../words/node'
 import { formatAge, toBeijingTime, formatBytes, formatCount } from '../words/format'
@@ -91,7 +92,7 @@ const queues = computed(() => {
   if (!data.value) return []
   const { pipeline, events, parent } = data.value.status
   // A stream is the sequence of records of one class from one site. The API lists the streams in `lanes`.
-  const streams = parent ? data.value.reconciliation.lanes : []
+  const streams = parent ? data.value.reconciliation.lanes.map(withWritten) : []
   const queuesToParent = [...new Set(streams.map((stream) => stream.class))].map((recordClass) => {
     const classStreams = streams.filter((stream) => stream.class === recordClass)
     return {
@@ -133,7 +134,10 @@ const storageColumns = computed(() => [
 ])
 const queueColumns = computed(() => [
   ...['what', 'to'].map((h) => t(`system.${h}`)),
-  ...['pending', 'delivered', 'shed'].map((h) => ({ label: t(`system.${h}`), number: true })),
+  ...['pending', labelOfCount('delivered', data.value?.reconciliation.one_way), 'shed'].map((h) => ({
+    label: t(`system.${h}`),
+    number: true,
+  })),
 ])
 </script>
 

@@ -29,6 +29,7 @@ export default {
   },
   tier_diagram: {
     delivered: ['已上报 {n}', '{n} delivered'],
+    written: ['已写出 {n}', '{n} written'],
     produced: ['已存 {n} 条记录', '{n} in the ledger'],
     none_pending: ['已全部收到，无待上报记录', 'no records pending'],
     unknown_since: ['{at} 之后情况未知', 'status unknown since {at}'],
@@ -66,6 +67,7 @@ export default {
   reconciliation: {
     produced: ['产生', 'recorded'],
     delivered: ['已上报', 'delivered'],
+    written: ['已写出', 'written'],
     shed: ['已丢弃', 'dropped'],
     pending: ['待上报', 'pending'],
     send_order: ['按送出的先后', 'in sending order'],

@@ -52,6 +52,7 @@ export default {
     parent: ['上级 {site}', 'Parent {site}'],
     pending: ['待上报', 'Pending'],
     delivered: ['已上报', 'Delivered'],
+    written: ['已写出', 'Written'],
     shed: ['已丢弃', 'Dropped'],
     local_alerts: ['本节点检出的告警', 'Alerts from this node'],
     events: {
