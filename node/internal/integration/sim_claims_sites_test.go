@@ -200,6 +200,14 @@ func (c *siteClaims) verifyAlertCount() {
 			}
 		}
 	}
+	if counted > len(c.seenAlerts) {
+		var bySite api.QueryResult
+		request := api.QueryRequest{Expr: "*", Scope: "subtree", Count: true, Since: summary.Period.From}
+		_ = c.province.callAPI("POST /query", request, &bySite) // it only explains the failure
+		for _, site := range bySite.Sites {
+			c.log.Info("simulated count", "answer", fmt.Sprintf("%+v", site), "held", len(c.province.listAlerts(site.Site)))
+		}
+	}
 	c.verifyClaim(c.province, "so many alerts", counted <= len(c.seenAlerts), "it counts %d of %d", counted, len(c.seenAlerts))
 }
 

@@ -255,6 +255,8 @@ func New(cfg Config) (*Store, error) {
 			s.clients[i] = newClient(cfg.URL, cfg.Node, uint32(i+1), cls, nil, cfg.NewEncryptor)
 			site, _, _ := strings.Cut(cfg.Node, "/")
 			s.clients[i].remote = &remote{site: site}
+			// The node's previous run may have sent rows a moment ago.
+			s.clients[i].remote.lastInsert.Store(time.Now().UnixNano())
 			continue
 		}
 		if cfg.Nodes != nil {
