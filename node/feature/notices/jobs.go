@@ -26,6 +26,8 @@ const (
 	maxRecentInterval = time.Hour
 
 	maxRetryDelay = time.Hour
+	// maxLoneSearches is the number of missing sites beyond which one search of the tree is quicker.
+	maxLoneSearches = 4
 	// recheckDelay lets a site that has just started store the events that it was sent meanwhile.
 	recheckDelay = 15 * time.Second
 )
@@ -218,13 +220,15 @@ func (f *follower) followSearch(ctx context.Context, s *schedule, sites []api.To
 	if len(r.listSearchedValues()) == 0 || r.awaitsFirstSearch() {
 		return nil
 	}
+	var due []api.TopologySite
 	for _, site := range sites {
-		if !r.Closed.IsZero() && !s.owesSearch(identity.Site(site.Site)) {
-			continue
+		isOwed := r.Closed.IsZero() || s.owesSearch(identity.Site(site.Site))
+		if isOwed && s.planRetry(site) {
+			due = append(due, site)
 		}
-		if err := f.retrySite(ctx, s, site); err != nil {
-			return err
-		}
+	}
+	if err := f.retrySites(ctx, s, due); err != nil {
+		return err
 	}
 	return f.ensureTickets(ctx, s)
 }
@@ -332,35 +336,51 @@ func (f *follower) storeOrReread(ctx context.Context, s *schedule, results []res
 	return err
 }
 
-// retrySite searches a site alone if it has missed a search and can answer now.
-func (f *follower) retrySite(ctx context.Context, s *schedule, site api.TopologySite) error {
+// planRetry reports whether a site has missed a search, and is to be asked now.
+func (s *schedule) planRetry(site api.TopologySite) bool {
 	code := identity.Site(site.Site)
-	known := s.record.findSite(code).answer
-	if !known.isFinal() {
+	if !s.record.findSite(code).answer.isFinal() {
 		s.addRetry(code)
 	}
 	next := s.retries[code]
 	switch {
 	case next == nil || site.ThirdParty:
-		return nil
+		return false
 	case !site.CanBeAsked():
 		// The site is asked as soon as it returns.
 		delete(s.retries, code)
 		s.addRetry(code)
-		return nil
-	case time.Now().Before(next.dueAt):
-		return nil
+		return false
 	}
+	return !time.Now().Before(next.dueAt)
+}
+
+// retrySites searches a few sites one by one. Many are asked at once, as when a centre's own link returns.
+func (f *follower) retrySites(ctx context.Context, s *schedule, sites []api.TopologySite) error {
+	if len(sites) > maxLoneSearches {
+		return f.retryInScope(ctx, s, "subtree", sites...)
+	}
+	for _, site := range sites {
+		if err := f.retryInScope(ctx, s, site.Site+"!", site); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (f *follower) retryInScope(ctx context.Context, s *schedule, scope string, sites ...api.TopologySite) error {
 	alone := batch{s.record}
-	results := f.searchPast(ctx, alone, alone.newRequest(site.Site+"!", siteDeadline), []api.TopologySite{site})[0]
-	switch {
-	case !results[0].Answer.isFinal():
-		next.dueAt = time.Now().Add(next.backoff.Next())
-	case next.hasAnswered:
-		delete(s.retries, code)
-	default:
-		next.hasAnswered = true
-		next.dueAt = time.Now().Add(recheckDelay)
+	results := f.searchPast(ctx, alone, alone.newRequest(scope, siteDeadline), sites)[0]
+	for _, found := range results {
+		switch next := s.retries[found.Site]; {
+		case !found.Answer.isFinal():
+			next.dueAt = time.Now().Add(next.backoff.Next())
+		case next.hasAnswered:
+			delete(s.retries, found.Site)
+		default:
+			next.hasAnswered = true
+			next.dueAt = time.Now().Add(recheckDelay)
+		}
 	}
 	return f.store(ctx, s, results)
 }

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"fengsui/gmcrypto/identity"
 	"fengsui/node/api"
 	"fengsui/node/auth/approval"
 	"fengsui/node/siem/blocking/blockstate"
@@ -142,6 +143,32 @@ func TestLaterHitsGetTickets(t *testing.T) {
 				t.Errorf("got %s, want a ticket that is sent and names no sibling's host", text)
 			}
 		}
+	})
+}
+
+func TestManySitesThatReturnAreAskedAtOnce(t *testing.T) {
+	runAtSite(t, func(t *testing.T, s *testSite) {
+		setStatus := func(status string) {
+			for i := range 2 * maxLoneSearches {
+				s.statuses[identity.Site(fmt.Sprint(440120+i))] = status
+			}
+		}
+		setStatus("offline")
+		s.connect("440121", day, "10.1.1.7", controller)
+		number := s.handle(shortNotice, ActRequest{})
+		checkEqual(t, "complete", s.view(number).IsComplete, "false")
+
+		setStatus("answered")
+		s.editAnswer = func(r api.QueryRequest, _ *api.QueryResult) {
+			if r.Scope != "subtree" {
+				t.Errorf("got a query for %s, want those for the subtree", r.Scope)
+			}
+		}
+		s.runFor(2 * pollInterval)
+		view := s.view(number)
+		checkEqual(t, "complete", view.IsComplete, "true")
+		i := slices.IndexFunc(view.Sites, func(site Site) bool { return site.Site == "440121" })
+		checkEqual(t, "tickets", len(view.Sites[i].Tickets), "1")
 	})
 }
 

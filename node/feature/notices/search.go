@@ -17,7 +17,7 @@ import (
 )
 
 const (
-	// A site that misses treeDeadline is asked again alone, with siteDeadline.
+	// A site that misses treeDeadline is asked again, with siteDeadline.
 	treeDeadline = 20 * time.Second
 	siteDeadline = 2 * time.Minute
 	// recentWindow is how far the frequent searches for new hits look back.
