@@ -45,6 +45,7 @@ limits:
 share:
   - type: syslog
     to: %s
+    tls: false
     filter: destination.ip:10.6.8.1
 `
 
