@@ -108,7 +108,7 @@ func TestAlertsOfASubtreeAreExportedBeyondOnePage(t *testing.T) {
 			distinct[strings.Join(row, ",")] = true
 		}
 		if heading := strings.Join(rows[0], ","); !marked || len(rows) != 5068 || len(distinct) != 5067 ||
-			!strings.Contains(heading, "rule.id") || !strings.HasSuffix(rows[1][0], "+08:00") {
+			!strings.Contains(heading, "规则编号") || !strings.HasSuffix(rows[1][0], "+08:00") {
 			s.t.Errorf("BOM %v, %d rows, %d distinct: %q, %q", marked, len(rows)-1, len(distinct), rows[0], rows[1])
 		}
 	})

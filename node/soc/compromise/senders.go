@@ -68,7 +68,7 @@ func (svc *Service) contributionOf(g *triage.Group, p party, f *finding) contrib
 	case g.SenderTrust == alert.TrustRelay, g.SenderTrust == alert.TrustFetched:
 		c.Trust = g.SenderTrust
 	default:
-		c.IsDoubted = svc.cfg.HasOldJudges == nil || !svc.cfg.HasOldJudges()
+		c.IsDoubted = svc.cfg.HasOldEvaluators == nil || !svc.cfg.HasOldEvaluators()
 	}
 	return c
 }

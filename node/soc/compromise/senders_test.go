@@ -239,11 +239,11 @@ func TestRetractedFloodHidesNoTrueAlert(t *testing.T) {
 
 func TestAnUpgradeKeepsTheVerdictOfAnUnverifiedSender(t *testing.T) {
 	runAtSite(t, func(t *testing.T, s *testSite) {
-		var hasOldJudges atomic.Bool
-		hasOldJudges.Store(true)
-		s.cfg.HasOldJudges = hasOldJudges.Load
+		var hasOldEvaluators atomic.Bool
+		hasOldEvaluators.Store(true)
+		s.cfg.HasOldEvaluators = hasOldEvaluators.Load
 		s.raise(shellOn("earlier", forger))
-		hasOldJudges.Store(false)
+		hasOldEvaluators.Store(false)
 		advance(time.Hour)
 		s.raise(shellOn("earlier", forger), shellOn("later", forger))
 		s.expectHosts("earlier compromised open", "later highly_suspect open")

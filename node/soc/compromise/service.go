@@ -112,8 +112,8 @@ type Config struct {
 	Ranges func() *siteranges.Map
 	// HasSeenFlow reports whether a site has stored such a flow, as far as it answers. Ranges needs it.
 	HasSeenFlow func(context.Context, identity.Site, Flow) bool
-	// HasOldJudges reports whether a node here or above takes an unverified sender at its word. It may be nil.
-	HasOldJudges func() bool
+	// HasOldEvaluators reports whether a node here or above takes an unverified sender at its word. It may be nil.
+	HasOldEvaluators func() bool
 	// FindSiteName returns the name of a site, or "". It may be nil.
 	FindSiteName func(identity.Site) string
 	// Isolations returns the effect of each isolation at this site and below.

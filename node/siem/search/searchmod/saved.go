@@ -67,6 +67,11 @@ func (m *Module) Save(ctx context.Context, s SavedSearch) (SavedSearch, error) {
 		return s, err
 	}
 	hasSameName := func(other SavedSearch) bool { return other.Mine && other.Name == strings.TrimSpace(s.Name) }
+	// A request that is sent again meets its own search, and must reach the ledger to learn that it is done.
+	isRepeated := func(old SavedSearch) bool { return hasSameName(old) && old.Store == s.Store && old.Expr == s.Expr }
+	if i := slices.IndexFunc(existing, isRepeated); i >= 0 && s.ID == "" {
+		s.ID = existing[i].ID
+	}
 	// An earlier release may have stored a name twice, and each of those searches can still be changed.
 	keepsName := slices.ContainsFunc(existing, func(old SavedSearch) bool { return old.ID == s.ID && hasSameName(old) })
 	if !keepsName && slices.ContainsFunc(existing, hasSameName) {
