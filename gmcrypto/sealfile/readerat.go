@@ -1,6 +1,7 @@
 package sealfile
 
 import (
+	"errors"
 	"io"
 	"sync"
 )
@@ -42,7 +43,7 @@ func (r *readerAt) loadChunk(index int64) error {
 	r.chunk.r = io.NewSectionReader(r.file, int64(headerBytes)+index*r.stride, r.stride)
 	r.chunk.aad.chunkNumber = uint64(index)
 	err := r.chunk.readChunk()
-	isLast := err == io.EOF
+	isLast := errors.Is(err, io.EOF)
 	switch {
 	case err != nil && !isLast:
 		return err

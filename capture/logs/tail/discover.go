@@ -249,23 +249,9 @@ func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 			}
 		}
 	}
-	bestIndex := -1
-	for i, m := range marks {
-		if !m.matchesHead(part, head) || m.Offset > part.size {
-			continue
-		}
-		if bestIndex >= 0 {
-			isFurther := m.Offset > marks[bestIndex].Offset
-			winsTie := m.Offset == marks[bestIndex].Offset && m.ID == part.ID
-			if !isFurther && !winsTie {
-				continue
-			}
-		}
-		if ok, err := m.matchesTail(r); err != nil {
-			return err
-		} else if ok {
-			bestIndex = i
-		}
+	bestIndex, err := findBestMark(marks, part, head, r)
+	if err != nil {
+		return err
 	}
 	var resumeMark, unmarked Mark
 	if bestIndex >= 0 {
@@ -313,6 +299,29 @@ func (f *follower) resume(s *followedFile, part *filePart, head []byte) error {
 	}
 	// Align moves the offset to a character boundary of the file's encoding.
 	return part.advance(r, min(part.encoding.Align(resumeMark.Offset), part.size))
+}
+
+// findBestMark returns the index of the furthest mark that matches a part's content, or -1.
+func findBestMark(marks []Mark, part *filePart, head []byte, r io.ReaderAt) (int, error) {
+	bestIndex := -1
+	for i, m := range marks {
+		if !m.matchesHead(part, head) || m.Offset > part.size {
+			continue
+		}
+		if bestIndex >= 0 {
+			isFurther := m.Offset > marks[bestIndex].Offset
+			winsTie := m.Offset == marks[bestIndex].Offset && m.ID == part.ID
+			if !isFurther && !winsTie {
+				continue
+			}
+		}
+		if ok, err := m.matchesTail(r); err != nil {
+			return -1, err
+		} else if ok {
+			bestIndex = i
+		}
+	}
+	return bestIndex, nil
 }
 
 // isAlreadyReadCopy reports whether all of part has already been read from its original. That happens if the copy was

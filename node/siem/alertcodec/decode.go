@@ -1,6 +1,7 @@
 package alertcodec
 
 import (
+	"bytes"
 	"encoding/hex"
 	"errors"
 	"fmt"
@@ -34,7 +35,8 @@ type Decoded struct {
 	idText, srcText, dstText string
 	indicator, entity, line  string
 	events                   []uint64
-	inferredRoles            *parties.Roles // nil if the template has the roles
+	metadata                 map[string][]string // nil unless the alert names its own file of packets
+	inferredRoles            *parties.Roles      // nil if the template has the roles
 	isFirstOfTemplate        bool
 }
 
@@ -71,6 +73,7 @@ const (
 	fieldSrcPort   = 8
 	fieldDestIP    = 9
 	fieldDestPort  = 10
+	fieldMetadata  = 22 // only the label that names the file of packets
 	fieldCount     = 28
 	fieldFirst     = 29
 	fieldLast      = 30
@@ -82,6 +85,13 @@ const (
 	fieldLine      = 43
 )
 
+const (
+	labelPackets = "evidence"
+	fieldPackets = "rule.metadata." + labelPackets
+	// packetsLabelStart is how that label is encoded, up to the length of its value.
+	packetsLabelStart = "\x0a\x08" + labelPackets + "\x12"
+)
+
 var errInvalidText = errors.New("a text is not UTF-8")
 
 // decoder holds the state of one call of Decode, and the templates of earlier calls.
@@ -90,6 +100,7 @@ type decoder struct {
 	templateBytes int
 
 	common           []byte // the encoded fields of the template
+	packetsFile      string // the template has this label without a value
 	srcIP, dstIP     []byte
 	srcPort, dstPort uint32
 }
@@ -111,6 +122,10 @@ func Decode(a *Decoded, id [16]byte, payload []byte) error {
 	if err := d.setTemplate(a); err != nil {
 		return err
 	}
+	if d.packetsFile != "" {
+		a.metadata = maps.Clone(a.template.view.Metadata)
+		a.metadata[labelPackets] = append([]string{d.packetsFile}, a.metadata[labelPackets][1:]...)
+	}
 	if !a.template.hasRoles {
 		a.inferRoles()
 	}
@@ -120,6 +135,7 @@ func Decode(a *Decoded, id [16]byte, payload []byte) error {
 // readFields sets the alert's own fields, and collects the others in d.common.
 func (d *decoder) readFields(a *Decoded, payload []byte) error {
 	d.common = d.common[:0]
+	d.packetsFile = ""
 	d.srcIP, d.dstIP = nil, nil
 	d.srcPort, d.dstPort = 0, 0
 	for len(payload) > 0 {
@@ -198,9 +214,25 @@ func (d *decoder) setBytes(a *Decoded, field protowire.Number, value []byte) (is
 		a.line, err = readText(value)
 	case fieldEvents:
 		a.events, err = appendPacked(a.events, value)
+	case fieldMetadata:
+		return d.takePacketsLabel(value)
 	default:
 		return false, nil
 	}
+	return true, err
+}
+
+// takePacketsLabel keeps the name of the alert's file of packets out of the template, which no other alert could then
+// share. It reports false for any other label, and for a further one of that name.
+func (d *decoder) takePacketsLabel(encoded []byte) (isTaken bool, err error) {
+	rest, isPackets := bytes.CutPrefix(encoded, []byte(packetsLabelStart))
+	name, size := protowire.ConsumeBytes(rest)
+	if !isPackets || size != len(rest) || len(name) == 0 || bytes.Contains(d.common, []byte(labelPackets)) {
+		return false, nil
+	}
+	d.common = protowire.AppendTag(d.common, fieldMetadata, protowire.BytesType)
+	d.common = protowire.AppendString(d.common, packetsLabelStart+"\x00")
+	d.packetsFile, err = readText(name)
 	return true, err
 }
 
@@ -328,6 +360,9 @@ func (a *Decoded) FillView(out *alertview.Alert, origin string) {
 	out.Entity = a.entity
 	out.Line = a.line
 	out.Events = a.events
+	if a.metadata != nil {
+		out.Metadata = a.metadata
+	}
 	if a.inferredRoles != nil {
 		out.Roles = *a.inferredRoles
 		return
@@ -352,8 +387,8 @@ func (a *Decoded) GID() uint32 { return a.template.view.GID }
 
 // Size returns the memory of the alert. A template counts towards the first alert that has it.
 func (a *Decoded) Size() int {
-	const bytesPerEvent = 8
-	size := int(unsafe.Sizeof(*a)) + bytesPerEvent*cap(a.events)
+	const bytesPerEvent, bytesPerLabel = 8, 80
+	size := int(unsafe.Sizeof(*a)) + bytesPerEvent*cap(a.events) + bytesPerLabel*len(a.metadata)
 	size += len(a.idText) + len(a.srcText) + len(a.dstText) + len(a.indicator) + len(a.entity) + len(a.line)
 	if a.inferredRoles != nil {
 		size += int(unsafe.Sizeof(*a.inferredRoles))

@@ -1,9 +1,11 @@
 package alertcodec_test
 
 import (
+	"fmt"
 	"math/rand/v2"
 	"net/netip"
 	"reflect"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +13,7 @@ import (
 	"fengsui/capture/event"
 	"fengsui/cascade/wire"
 	"fengsui/internal/testenv"
+	"fengsui/node/api"
 	"fengsui/node/api/alertview"
 	"fengsui/node/siem/alertcodec"
 	"fengsui/node/siem/alertcodec/alertrecord"
@@ -91,6 +94,33 @@ func TestDecodeAgreesWithProtobuf(t *testing.T) {
 		payload[random.IntN(len(payload))] = byte(random.Uint32())
 		checkSameAsProtobuf(t, payload)
 		checkSameAsProtobuf(t, payload[:random.IntN(len(payload))])
+	}
+}
+
+func TestAlertsWithTheirOwnPacketsShareATemplate(t *testing.T) {
+	measureSize := func(files ...string) int {
+		a := sample()
+		a.Metadata = map[string][]string{api.LabelEvidence: files, "other": {"label"}}
+		_, r, err := alertrecord.Encode(a, "440106", "n1", time.Unix(1, 0))
+		if err != nil {
+			t.Fatal(err)
+		}
+		var decoded alertcodec.Decoded
+		if err := alertcodec.Decode(&decoded, [16]byte{}, r.Payload()); err != nil {
+			t.Fatal(err)
+		}
+		checkSameAsProtobuf(t, r.Payload())
+		return decoded.Size()
+	}
+	measureSize("a.pcapng", "b.pcapng")
+	measureSize("", "b.pcapng")
+	// The pool of decoders may drop one with its templates.
+	var sizes []int
+	for i := range 20 {
+		sizes = append(sizes, measureSize(fmt.Sprint(i, ".pcapng")))
+	}
+	if smallest := slices.Min(sizes); smallest > 1000 {
+		t.Errorf("the smallest alert takes %d bytes, want that it has no template of its own", smallest)
 	}
 }
 

@@ -71,6 +71,9 @@ func (a *Decoded) FillEvent(e *event.Event, origin string, class wire.Class) {
 	e.Addr(event.AlertVictim, a.findAddress(roles.Victim))
 	e.Str(event.AlertOutcome, string(roles.Outcome))
 	for _, l := range a.template.labels {
+		if a.metadata != nil && l.field == fieldPackets {
+			l.values = a.metadata[labelPackets]
+		}
 		e.Strs(e.Name(l.field), l.values)
 	}
 }
